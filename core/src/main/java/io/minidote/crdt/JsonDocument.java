@@ -13,7 +13,9 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.json.Content;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
+import io.minidote.crdt.json.Losses;
 import io.minidote.crdt.json.Preparation;
+import io.minidote.crdt.json.Shortening;
 import io.minidote.json.JsonValue;
 import java.util.List;
 import java.util.Optional;
@@ -26,13 +28,13 @@ import org.jspecify.annotations.Nullable;
 /// An update addresses a path, and applies to whichever value wins there. Of concurrent assignments
 /// at one path the newest wins as a whole. Concurrent inserts, increments and new members all stay.
 /// A removal drops only the entries that it has seen, and hides concurrent updates inside them.
-public record JsonDocument(Content content)
+public record JsonDocument(Content content, Shortening shortening)
         implements Crdt<JsonDocument, JsonOperation, JsonEffect> {
 
-    /// The format level of its effects and states.
+    /// The format level of the type. See also [Content#EXTENDED].
     public static final int LEVEL = 3;
 
-    public static final JsonDocument EMPTY = new JsonDocument(Content.EMPTY);
+    public static final JsonDocument EMPTY = new JsonDocument(Content.EMPTY, Shortening.NONE);
 
     public static final DataType<JsonDocument, JsonOperation, JsonEffect> TYPE =
             new JsonDocumentType();
@@ -44,7 +46,12 @@ public record JsonDocument(Content content)
 
     @Override
     public Prepared<JsonEffect> prepare(JsonOperation operation, ReplicaId self) {
-        return outcome(() -> content.prepare(operation, self));
+        return prepare(operation, self, LEVEL);
+    }
+
+    @Override
+    public Prepared<JsonEffect> prepare(JsonOperation operation, ReplicaId self, int level) {
+        return outcome(() -> content.prepare(operation, self, level, shortening));
     }
 
     private static <T> Prepared<T> outcome(Supplier<Optional<T>> preparation) {
@@ -57,16 +64,30 @@ public record JsonDocument(Content content)
 
     @Override
     public JsonDocument apply(JsonEffect effect, Stamp stamp) {
-        return with(content.apply(effect, stamp));
+        var next = shortening.apply(effect, stamp);
+        return with(
+                next.map(content.apply(shortening.map(effect, stamp), stamp), shortening), next);
     }
 
-    private JsonDocument with(Content changed) {
-        return changed == content ? this : new JsonDocument(changed);
+    private JsonDocument with(Content changed, Shortening next) {
+        return changed == content && next == shortening
+                ? this
+                : new JsonDocument(changed, next.beside(changed));
     }
 
     @Override
     public JsonDocument merge(VectorClock mine, JsonDocument other, VectorClock theirs) {
-        return with(content.merge(mine, other.content, theirs));
+        // A state from before a stable shortening has other order keys, but no update of its own.
+        if (mine.covers(theirs) != theirs.covers(mine)
+                && !content.isEmpty()
+                && !other.content.isEmpty()) {
+            return mine.covers(theirs) ? this : other;
+        }
+        var next = shortening.merge(mine, other.shortening, theirs);
+        return with(
+                next.map(content, shortening)
+                        .merge(mine, next.map(other.content, other.shortening), theirs),
+                next);
     }
 
     @Override
@@ -94,12 +115,19 @@ public record JsonDocument(Content content)
 
     @Override
     public List<Beaten> beaten() {
-        return content.beaten();
+        return Losses.assignments(content);
     }
 
+    /// A later effect of the same transaction may show the entries again, so see [#lossesSince].
     @Override
     public List<Beaten> beaten(JsonEffect effect) {
-        return content.beaten(effect);
+        return List.of();
+    }
+
+    /// A search for the updates of a replica that an earlier state showed, and this one hides.
+    public Losses lossesSince(JsonDocument earlier, ReplicaId origin) {
+        return Losses.of(
+                origin, () -> shortening.map(earlier.content, earlier.shortening), content);
     }
 
     @Override
@@ -115,17 +143,17 @@ public record JsonDocument(Content content)
 
     @Override
     public JsonDocument stabilize(VectorClock stable) {
-        return with(content.stabilize(stable));
+        return with(content.stabilize(stable), shortening.stabilize(stable));
     }
 
     @Override
     public DotSet awaitsStability() {
-        return content.awaitsStability();
+        return shortening.awaited(content.awaitsStability());
     }
 
     @Override
     public long weight() {
-        return Weighed.object(4) + content.weight();
+        return Weighed.object(8) + content.weight() + shortening.weight();
     }
 
     @Override

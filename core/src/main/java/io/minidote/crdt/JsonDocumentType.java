@@ -6,6 +6,7 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.json.Content;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
+import io.minidote.crdt.json.Shortening;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
 import java.util.List;
@@ -60,7 +61,19 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
 
     @Override
     public int longestKept(JsonDocument state) {
-        return state.content().isCompact() ? Integer.MAX_VALUE : 0;
+        return state.content().isCompact() && state.shortening().isEmpty() ? Integer.MAX_VALUE : 0;
+    }
+
+    @Override
+    public int effectLevel(JsonEffect effect) {
+        return effect.isExtended() ? Content.EXTENDED : super.effectLevel(effect);
+    }
+
+    @Override
+    public int stateLevel(JsonDocument state) {
+        return !state.shortening().isEmpty() || state.content().hasExactEdits()
+                ? Content.EXTENDED
+                : super.stateLevel(state);
     }
 
     @Override
@@ -75,16 +88,19 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
 
     @Override
     public void writeState(JsonDocument state, CausalWriter out) {
+        state.shortening().write(out);
         state.content().write(out);
     }
 
     @Override
     public JsonDocument readState(CausalReader in) {
-        return new JsonDocument(Content.read(in));
+        var shortening = Shortening.read(in);
+        return new JsonDocument(Content.read(in), shortening);
     }
 
     @Override
     public JsonDocument readKept(CausalReader in) {
-        return new JsonDocument(Content.readKept(in));
+        var shortening = Shortening.read(in);
+        return new JsonDocument(Content.readKept(in), shortening);
     }
 }

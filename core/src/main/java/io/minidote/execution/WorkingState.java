@@ -11,11 +11,13 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlySet;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.json.JsonEffect;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
@@ -35,6 +37,7 @@ import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -371,6 +374,7 @@ public final class WorkingState implements BaseState {
             var location = Location.of(effects.get(next).key());
             var before = slot(location);
             var after = before;
+            List<LostWrites.DocumentUpdate> updates = List.of();
             var joined = JoinedEffects.count(before, effects, next);
             if (joined > 0) {
                 after =
@@ -384,7 +388,20 @@ public final class WorkingState implements BaseState {
                     break;
                 }
                 changed.add(effect.key(), after.isLeftBy(effect));
-                after = apply(after, effect, stamps.apply(effect.offset()));
+                var stamp = stamps.apply(effect.offset());
+                after = apply(after, effect, stamp);
+                if (effect.effect() instanceof JsonEffect json) {
+                    updates = updates.isEmpty() ? new ArrayList<>(1) : updates;
+                    updates.add(new LostWrites.DocumentUpdate(effect.key(), json, stamp));
+                }
+            }
+            if (!updates.isEmpty() && lostWrites.isPresent() && after.isUnstable()) {
+                lostWrites
+                        .get()
+                        .applied(
+                                updates,
+                                before.get(JsonDocument.TYPE),
+                                after.get(JsonDocument.TYPE));
             }
             put(location, before, after);
         }
@@ -445,6 +462,13 @@ public final class WorkingState implements BaseState {
             Slot slot, Effect<S, O, E> effect, Stamp stamp) {
         var deletion = slot.get(Deletions.TYPE).unseen(stamp::saw).orElseThrow();
         var written = effect.key().type().empty().apply(effect.effect(), stamp);
+        if (written instanceof JsonDocument document && !document.exists()) {
+            var update =
+                    new LostWrites.DocumentUpdate(
+                            effect.key(), (JsonEffect) effect.effect(), stamp);
+            lostWrites.ifPresent(
+                    noted -> noted.applied(List.of(update), JsonDocument.EMPTY, document));
+        }
         lostWrites
                 .filter(noted -> noted.isOwn(stamp.dot()) && written.exists())
                 .ifPresent(noted ->

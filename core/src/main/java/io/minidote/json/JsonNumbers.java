@@ -2,7 +2,10 @@ package io.minidote.json;
 
 import io.minidote.base.Bytes;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.math.MathContext;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Numbers as text, in the forms of Redis.
 public final class JsonNumbers {
@@ -15,11 +18,39 @@ public final class JsonNumbers {
 
     private JsonNumbers() {}
 
-    /// A [Long] in digits. A finite [Double] in the shortest exact form: `1.0`, `0.25`, `1e308`.
+    public static boolean isInteger(Number number) {
+        return number instanceof Long || number instanceof BigInteger;
+    }
+
+    /// A [Long] if it fits, else the number itself below 2⁶⁴, else null.
+    static @Nullable Number integer(BigInteger number) {
+        if (number.bitLength() < Long.SIZE) {
+            return number.longValue();
+        }
+        return number.signum() > 0 && number.bitLength() == Long.SIZE ? number : null;
+    }
+
+    /// The integer from 2⁶³ up to 2⁶⁴ that a text has in digits; else its value as a double.
+    public static Number exact(double rounded, Supplier<Bytes> text) {
+        if (rounded < 0x1p63 || rounded > 0x1p64) {
+            return rounded;
+        }
+        var digits = text.get().text();
+        var exact =
+                digits.chars().allMatch(Character::isDigit)
+                        ? integer(new BigInteger(digits))
+                        : null;
+        return exact != null ? exact : (Number) rounded;
+    }
+
+    /// An integer in digits. A finite [Double] in the shortest exact form: `1.0`, `0.25`, `1e308`.
     public static Bytes print(Number number) {
         return number instanceof Long whole
                 ? Bytes.of(whole)
-                : Bytes.of(print(number.doubleValue()));
+                : Bytes.of(
+                        number instanceof BigInteger
+                                ? number.toString()
+                                : print(number.doubleValue()));
     }
 
     private static String print(double number) {

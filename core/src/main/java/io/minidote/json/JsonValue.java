@@ -61,6 +61,12 @@ public interface JsonValue {
     /// A [Long] for an integer, else a [Double].
     Number number();
 
+    /// The same, but a [java.math.BigInteger] for an integer from 2⁶³ up to 2⁶⁴.
+    default Number exactNumber() {
+        var number = number();
+        return number instanceof Double rounded ? JsonNumbers.exact(rounded, this::text) : number;
+    }
+
     Bytes string();
 
     /// The length of [#string] in bytes.

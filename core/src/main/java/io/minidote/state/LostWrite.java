@@ -11,8 +11,8 @@ import java.util.Optional;
 /// @param field the field or member that it was for; empty for the whole object
 /// @param value the written value, or the value of the object when a deletion won; abbreviated
 /// @param written the time of the write, if it is known
-/// @param by the replica whose write won
-/// @param since the time of that write
+/// @param by the replica whose write won; named `unknown` if a document does not tell it
+/// @param since the time of that write; zero if it is not known
 public record LostWrite(
         Key<?, ?, ?> key,
         Bytes field,

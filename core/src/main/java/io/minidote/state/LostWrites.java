@@ -9,9 +9,12 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.Beaten;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.json.JsonEffect;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -37,6 +40,8 @@ public final class LostWrites {
 
     /// One assignment may set several fields or members.
     private record Place(Dot dot, Key<?, ?, ?> key, Bytes field) {}
+
+    public record DocumentUpdate(Key<?, ?, ?> key, JsonEffect effect, Stamp stamp) {}
 
     private final ReplicaId self;
 
@@ -94,8 +99,30 @@ public final class LostWrites {
         }
     }
 
+    /// The same for the effects of one transaction on a document. They count together, because a
+    /// restore hides concurrent updates by its first effect, and shows them again by its second.
+    public void applied(List<DocumentUpdate> updates, JsonDocument before, JsonDocument after) {
+        if (!after.content().isContested()) {
+            return;
+        }
+        var losses = after.lossesSince(before, self);
+        var known = new HashSet<Place>(); // never iterated
+        for (var each : updates) {
+            note(
+                    each.key,
+                    known,
+                    losses.at(after.shortening().map(each.effect, each.stamp), each.stamp));
+        }
+    }
+
     /// Records the writes that lost when an object was merged with another state.
     public <S extends Crdt<S, O, E>, O, E> void merged(Key<S, O, E> key, S before, S after) {
+        if (before instanceof JsonDocument old && after instanceof JsonDocument document) {
+            if (document.content().isContested()) {
+                note(key, List.of(), document.lossesSince(old, self).everywhere());
+            }
+            return;
+        }
         var beaten = after.beaten();
         if (!beaten.isEmpty()) {
             note(key, before.beaten(), beaten);
@@ -105,16 +132,21 @@ public final class LostWrites {
     private void note(Key<?, ?, ?> key, List<Beaten> before, List<Beaten> after) {
         var known = new HashSet<Place>(); // never iterated
         before.forEach(each -> known.add(new Place(each.dot(), key, each.field())));
+        note(key, known, after);
+    }
+
+    private void note(Key<?, ?, ?> key, Set<Place> known, List<Beaten> after) {
         for (var beaten : after) {
             var place = new Place(beaten.dot(), key, beaten.field());
-            if (isOwn(beaten.dot()) && !known.contains(place)) {
+            if (isOwn(beaten.dot()) && known.add(place)) {
                 note(
                         Optional.of(place),
                         new LostWrite(
                                 key,
                                 beaten.field(),
                                 Excerpt.of(beaten.value().text()),
-                                Optional.of(beaten.time()),
+                                Optional.of(beaten.time())
+                                        .filter(time -> !time.equals(HybridTime.ZERO)),
                                 beaten.by().replica(),
                                 beaten.since()));
             }
@@ -153,12 +185,14 @@ public final class LostWrites {
         if (delivered.get().get(self) > seen
                 && state.exists()
                 && hasOwn(type, state, seen)
-                && state.beaten().stream().noneMatch(this::isNoted)) {
+                && (state instanceof JsonDocument
+                        || state.beaten().stream().noneMatch(this::isNoted))) {
             deleted(key, field, state, state.assignedAt(self), by, since);
         }
     }
 
-    /// An assignment to the whole object that has lost before cannot lose again.
+    /// An assignment to the whole object that has lost before cannot lose again. But a document may
+    /// still show other updates of this replica.
     private boolean isNoted(Beaten beaten) {
         return beaten.field().equals(Bytes.EMPTY) && isOwn(beaten.dot());
     }

@@ -54,6 +54,8 @@ class JsonRulesTest {
                     [1]       | remove [0]               | assign [0] 2             | []
                     [1,2,3]   | trim [] 2 3              | insert [] 1 7            | [7,3]
                     9223372036854775806 | increment [] 1 | increment [] 1           | 9223372036854775807
+                    9223372036854775808 | increment [] 1 | increment [] 2           | 9223372036854775811
+                    1         | increment [] -1          | assign [] 18446744073709551615 | 18446744073709551614
                     - | create [] {'l':[],'n':0}; insert ['l'] -1 'x'; increment ['n'] 1 \
                       | create [] {'l':[],'n':0}; insert ['l'] -1 'y'; increment ['n'] 1 | {'l':['x','y'],'n':2}
                     """)
@@ -169,5 +171,17 @@ class JsonRulesTest {
         var sent = sites.a.unsent.getFirst();
         assertThat(sites.b.state.again(sent.effect(), sent.stamp()::saw, new HybridTime(99)))
                 .isInstanceOf(Prepared.Effect.class);
+    }
+
+    /// A node of that release applies the same effects, and must get the same result.
+    @Test
+    void anIncrementOfLevelThreeStillRoundsAConcurrentGreatInteger() {
+        var sites = sites("1");
+        sites.level = JsonDocument.LEVEL;
+        sites.a.run("increment [] 1");
+        sites.b.run("assign [] 9223372036854775808");
+        sites.exchange();
+        assertThat(JsonDocument.TYPE.stateLevel(sites.a.state)).isEqualTo(JsonDocument.LEVEL);
+        assertThat(sites.a.text()).isEqualTo("9.223372036854776e18");
     }
 }

@@ -7,6 +7,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.json.Content;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ final class JsonSites {
         }
 
         Prepared<JsonEffect> update(JsonOperation operation) {
-            var prepared = state.prepare(operation, id);
+            var prepared = state.prepare(operation, id, level);
             if (prepared instanceof Prepared.Effect<JsonEffect>(var effect)) {
                 var dot = new Dot(id, clock.get(id) + 1);
                 unsent.add(new Sent(effect, new Stamp(dot, dot, clock, new HybridTime(++time))));
@@ -72,6 +73,7 @@ final class JsonSites {
     final Site a = new Site("a");
     final Site b = new Site("b");
     private long time;
+    int level = Content.EXTENDED;
 
     /// An operation by name, with spaces between its arguments. An apostrophe stands for a quote.
     static JsonOperation operation(String words) {

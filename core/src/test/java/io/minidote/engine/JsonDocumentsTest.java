@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Deletions;
@@ -9,6 +10,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.Syntax;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.engine.Cluster.Machine;
@@ -20,11 +22,14 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.ValueLimit;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Documents in a cluster, beside the other features of keys.
@@ -223,5 +228,134 @@ class JsonDocumentsTest {
         mend();
         assertEverywhere("{'n':1000}");
         assertThat(b.view.objects().weight() - before).isLessThan(64);
+    }
+
+    private static Change<?, ?, ?>[] changes(String operations) {
+        return Stream.of(operations.replace('\'', '"').split("; "))
+                .map(line -> {
+                    var words = Stream.of(line.split(" ")).map(Bytes::of).toList();
+                    var syntax =
+                            KEY.type().operations().stream()
+                                    .filter(each -> each.name().equals(words.getFirst().text()))
+                                    .findAny()
+                                    .orElseThrow();
+                    var parsed = syntax.parse().apply(words.subList(1, words.size()));
+                    return new Change<>(
+                            KEY, ((Syntax.Parsed.Operation<JsonOperation>) parsed).operation());
+                })
+                .toArray(Change[]::new);
+    }
+
+    /// The transaction of b is the newer one. It reaches a as effects, as a state, and before the
+    /// commit of an interactive transaction.
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    {}          | set $ {'u':'bob','x':1} | set $.u 'ann'          | $.u 'bob'
+                    {}          | set $ {'u':'ann'}       | set $.u 'ann'          |
+                    {'l':[]}    | append $.l 1 [2]        | reset                  | $.l[0] 1; $.l[1] [2]
+                    {'l':[]}    | append $.l 1            | reset; set $ {'l':[0]} |
+                    {'l':[]}    | append $.l 1            | set $.l {}             | $.l[0] 1
+                    [0,{'n':1}] | increment $[1].n 2      | reset; set $ [0,{}]    | $[1].n increment by 2
+                    [0,1]       | set $[1] 5              | delete $[1]            | $[1] 5
+                    [0,1,2]     | multiply $[1] 2         | trim $ 2 2             | $[1] multiply by 2
+                    {'o':{}}    | merge $.o {'p':{'q':1}} | delete $.o             | $.o.p {'q':1}
+                    {'s':''}    | append_text $.s 'x'     | set $.s 1              | $.s append 'x'
+                    {'b':true}  | toggle $.b              | clear $                | $.b toggle to false
+                    {'n':1}     | increment $.n 1         | set $.n 7              |
+                    [1]         | increment $[0] 9        | set $[0] 9223372036854775800 | $[0] increment by 9
+                    1           | increment $ 1           | reset                  | ` increment by 1`
+                    """)
+    void anUpdateThatDoesNotShowIsListed(String start, String atA, String atB, String listed) {
+        for (var way : List.of("effects", "state", "interactive")) {
+            var known = lost(a).size();
+            begin(start);
+            var opened =
+                    (Response.Opened)
+                            a.ask(id ->
+                                    new Input.Open(
+                                            id, VectorClock.EMPTY, cluster.now.plusSeconds(600)));
+            Runnable commit =
+                    () ->
+                            assertThat(
+                                            a.ask(id ->
+                                                    new Input.Commit(
+                                                            id,
+                                                            opened.transaction(),
+                                                            Change.all(List.of(changes(atA))))))
+                                    .isInstanceOf(Response.Updated.class);
+            if (way.equals("interactive")) {
+                a.update(changes(atB));
+                commit.run();
+            } else {
+                commit.run();
+                cluster.tickAll(10);
+                b.update(changes(atB));
+            }
+            if (way.equals("state")) {
+                cluster.settle();
+                b.prune();
+                cluster.machine("c").prune();
+            }
+            mend();
+            var winner = way.equals("effects") ? " b$" : " (a|b|unknown)$";
+            assertThat(
+                            lost(a).stream()
+                                    .skip(known)
+                                    .map(line -> line.replaceFirst(winner, "").replace('"', '\'')))
+                    .as(way)
+                    .containsExactly(listed == null ? new String[0] : listed.split("; "));
+        }
+        assertThat(lost(b)).isEmpty();
+    }
+
+    @Test
+    void anIncrementThatAConcurrentOneMakesOverflowIsListed() {
+        begin("{'n':9223372036854775806}");
+        a.update(increment());
+        b.update(increment());
+        mend();
+        assertThat(lost(a)).isEmpty();
+        assertThat(lost(b)).containsExactly("$.n increment by 1 a");
+    }
+
+    @Test
+    void aGreatIntegerIsIncrementedOnceEveryMemberKeepsItsDigits() {
+        var mixed = new Cluster("a", "b");
+        run(mixed, Release.LEVEL_THREE, "a", "b");
+        run(mixed, Release.ANNOUNCED, "a");
+        var upgraded = mixed.machine("a");
+        upgraded.update(changes("set $ {'n':9223372036854775808,'m':1}; increment $.m 1"));
+        assertThat(upgraded.update(increment()).toString()).contains("Refused", "every member");
+        run(mixed, Release.ANNOUNCED, "b");
+        upgraded.update(increment());
+        assertThat(upgraded.view.read(KEY).value())
+                .isEqualTo(json("{'n':9223372036854775809,'m':2}").bytes());
+    }
+
+    /// Allocated bytes stand for time.
+    @Test
+    void anAppendDoesNotCopyALongString() {
+        var text = "x".repeat(4_000_000);
+        var more = "é\\n".repeat(50);
+        begin("{'s':'" + text + "'}");
+        mend();
+        var threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        var before = threads.getCurrentThreadAllocatedBytes();
+        for (var i = 0; i < 30; i++) {
+            a.update(changes("append_text $.s '" + more + "'"));
+            cluster.settle();
+        }
+        assertThat((threads.getCurrentThreadAllocatedBytes() - before) / 30)
+                .isLessThan(text.length());
+        assertThat(b.view.read(KEY).isUnstable()).isFalse();
+        assertThat(member("s").in(b.view.read(KEY).root()).stringLength())
+                .isEqualTo(text.length() + 30 * 150);
+        b.prune();
+        b.restart();
+        assertEverywhere("{'s':'" + text + more.repeat(30) + "'}");
     }
 }

@@ -107,7 +107,10 @@ final class DocumentRoutes {
             reserve(root.length());
             return new Reply(200, Reply.JSON, root.text().toArray()).at(view);
         }
-        var matches = valid("the parameter path", () -> path.get().select(root, new Budget()));
+        var matches =
+                valid(
+                        "the parameter path",
+                        () -> path.get().select(root, new Budget(RequestMemory::takeForReply)));
         reserve(JsonValues.length(matches));
         var out = new ByteWriter();
         JsonValues.write(matches, out);

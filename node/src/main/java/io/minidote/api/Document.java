@@ -109,7 +109,8 @@ public final class Document {
         return edit(path, List.of(), DocumentEditor::clear);
     }
 
-    /// @return the new numbers: a [Long] if both were integers, else a [Double]
+    /// @return the new numbers: a [Long] if both were integers, else a [Double]. An integer above
+    ///   2⁶³ − 1 is a [java.math.BigInteger]
     public List<Number> increment(String path, long n) {
         return calculate(path, Arithmetic.ADD, n);
     }

@@ -3,6 +3,7 @@ package io.minidote.crdt.dots;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -14,6 +15,9 @@ import java.util.function.Function;
 /// @param by the assignment that clients see
 /// @param since the time of that one
 public record Beaten(Bytes field, Dot dot, HybridTime time, Bytes value, Dot by, HybridTime since) {
+
+    /// Stands for a removal in a document, which leaves no dot. A time that is not known is zero.
+    public static final Dot UNKNOWN = new Dot(new ReplicaId("unknown", 0), 1);
 
     public Beaten in(Bytes field) {
         return new Beaten(field, dot, time, value, by, since);

@@ -39,12 +39,11 @@ record Application(Dot dot, long time, Seen seen) {
     /// The value with its whole text.
     Assigned value(JsonEffect.Assign assign) {
         var strength = assign.isWeak() ? Strength.WEAK : Strength.DIRECT;
-        return new Assigned(
-                dot, strength, time, assign.position(), assign.value().bytes(), 0, null);
+        return new Assigned(dot, strength, time, assign.position(), assign.value().bytes(), 0);
     }
 
     private JsonNode insert(JsonNode array, Gap gap, List<JsonText> values) {
-        var part = new Assigned(dot, Strength.PART, Assigned.NO_TIME, 0, Bytes.EMPTY, 0, null);
+        var part = new Assigned(dot, Strength.PART, Assigned.NO_TIME, 0, Bytes.EMPTY, 0);
         var changed = array;
         for (var i = 0; i < values.size(); i++) {
             var step = new PathStep.Element(gap.key(dot, i), dot);

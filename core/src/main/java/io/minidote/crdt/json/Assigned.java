@@ -3,6 +3,7 @@ package io.minidote.crdt.json;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
+import io.minidote.json.TextValue;
 import org.jspecify.annotations.Nullable;
 
 /// The value that one assignment or insert has at one path.
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// @param folded the rank of the last edit that the text contains
 /// @param parts children that have only this dot. A hidden container keeps them here, in their
 ///   compact form, until an effect concerns one of them. Null for the value that is shown
+/// @param suffix continues the text of a long string; else null
 record Assigned(
         Dot dot,
         Strength strength,
@@ -20,7 +22,8 @@ record Assigned(
         long position,
         Bytes text,
         long folded,
-        @Nullable Children parts)
+        @Nullable Children parts,
+        @Nullable Suffix suffix)
         implements Weighed {
 
     static final long NO_TIME = -1;
@@ -35,6 +38,28 @@ record Assigned(
         PART,
         /// Assigned at this very path.
         DIRECT
+    }
+
+    Assigned(Dot dot, Strength strength, long time, long position, Bytes text, long folded) {
+        this(dot, strength, time, position, text, folded, null, null);
+    }
+
+    /// The text with its suffix.
+    Bytes whole() {
+        return suffix == null ? text : suffix.behind(text);
+    }
+
+    /// Of [#whole].
+    long length() {
+        return text.length() + (suffix == null ? 0 : suffix.length);
+    }
+
+    long stringLength() {
+        return suffix == null ? new TextValue(text).stringLength() : suffix.stringLength;
+    }
+
+    boolean isString() {
+        return text.at(0) == '"';
     }
 
     boolean isPart() {
@@ -73,20 +98,25 @@ record Assigned(
         var kept = children == null || children.isEmpty() ? null : children;
         return kept == parts
                 ? this
-                : new Assigned(dot, strength, time, position, text, folded, kept);
+                : new Assigned(dot, strength, time, position, text, folded, kept, suffix);
     }
 
     Assigned withText(Bytes text, long folded) {
-        return new Assigned(dot, strength, time, position, text, folded, parts);
+        return new Assigned(dot, strength, time, position, text, folded, parts, Suffix.of(text));
+    }
+
+    Assigned withSuffix(Suffix suffix, long folded) {
+        return new Assigned(dot, strength, time, position, text, folded, parts, suffix);
     }
 
     Assigned withoutTime() {
-        return new Assigned(dot, Strength.DIRECT, NO_TIME, position, text, folded, parts);
+        return new Assigned(dot, Strength.DIRECT, NO_TIME, position, text, folded, parts, suffix);
     }
 
     @Override
     public long weight() {
-        return Weighed.object(40)
+        return Weighed.object(44)
+                + (suffix == null ? 0 : suffix.weight())
                 + dot.weight()
                 + (isContainer() ? 0 : text.weight())
                 + (parts == null ? 0 : parts.weight());

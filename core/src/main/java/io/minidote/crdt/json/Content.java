@@ -9,9 +9,7 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.Stamp;
-import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonValue;
 import io.minidote.json.TextValue;
 import java.util.Comparator;
@@ -23,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// The entries of one document. A small packable document is one text with notes; any other is a
 /// tree of nodes. Equal entries make equal contents and equal bytes in both forms.
 public final class Content implements Weighed {
+
+    /// The format level of a [Shortening] and of [exact edits][JsonEdit#isExact].
+    public static final int EXTENDED = 4;
 
     /// The owner of the root, and the dot of a change that is only tried. No event has it.
     static final Dot TOP = new Dot(new ReplicaId("0", 0), OrderKey.MOST);
@@ -119,19 +120,17 @@ public final class Content implements Weighed {
     /// Empty if the operation changes nothing.
     ///
     /// @throws Preparation.Refusal with the reason why it is not possible
-    public Optional<JsonEffect> prepare(JsonOperation operation, ReplicaId self) {
-        return effect(new Preparation(this, self).changes(operation));
-    }
-
-    private static Optional<JsonEffect> effect(List<JsonEffect.Change> changes) {
-        return changes.isEmpty() ? Optional.empty() : Optional.of(new JsonEffect(changes));
+    public Optional<JsonEffect> prepare(
+            JsonOperation operation, ReplicaId self, int level, Shortening shortening) {
+        return new Preparation(this, self, level).effect(operation, shortening);
     }
 
     /// The part of a forgotten replica's effect that is to be repeated.
     ///
     /// @throws Preparation.Refusal with the reason why it must not be repeated
     public Optional<JsonEffect> again(JsonEffect effect, Predicate<Dot> saw, HybridTime time) {
-        return effect(new Reissue(node(), saw.or(TOP::equals), time.packed()).changes(effect));
+        var changes = new Reissue(node(), saw.or(TOP::equals), time.packed()).changes(effect);
+        return changes.isEmpty() ? Optional.empty() : Optional.of(new JsonEffect(changes));
     }
 
     public Content apply(JsonEffect effect, Stamp stamp) {
@@ -148,7 +147,7 @@ public final class Content implements Weighed {
                 return reach(derived.on(root()), limit);
             }
             var after =
-                    prepare(operation, TOP.replica())
+                    prepare(operation, TOP.replica(), EXTENDED, Shortening.NONE)
                             .map(effect -> apply(effect, new Application(TOP, 0, Seen.ALL)))
                             .filter(changed -> changed.length() > length());
             return after.map(Content::size).orElse(0L);
@@ -183,6 +182,14 @@ public final class Content implements Weighed {
         return of(new Merging(Seen.in(mine), Seen.in(theirs)).merge(node(), other.node(), TOP));
     }
 
+    Content mapped(Shortcut shortcut) {
+        return of(shortcut.map(node()));
+    }
+
+    public boolean hasExactEdits() {
+        return tree.isContested() && tree.hasExactEdits();
+    }
+
     public DotSet awaitsStability() {
         return tree.awaited();
     }
@@ -194,24 +201,9 @@ public final class Content implements Weighed {
 
     // --- lost writes
 
-    public List<Beaten> beaten() {
-        var losses = new Losses();
-        losses.search(tree, JsonPlace.ROOT, 0, List.of());
-        return losses.list();
-    }
-
-    /// Those at and below the paths that an effect assigns.
-    public List<Beaten> beaten(JsonEffect effect) {
-        if (!tree.isContested()) {
-            return List.of(); // nearly always
-        }
-        var losses = new Losses();
-        for (var change : effect.changes()) {
-            if (change instanceof JsonEffect.Assign) {
-                losses.search(tree, JsonPlace.ROOT, 0, change.path());
-            }
-        }
-        return losses.list();
+    /// Whether an update may be hidden.
+    public boolean isContested() {
+        return tree.isContested() || tree.shown == null && !tree.isEmpty();
     }
 
     /// The time of the newest assignment of the whole document by a replica.

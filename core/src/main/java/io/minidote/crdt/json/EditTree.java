@@ -37,7 +37,8 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
 
         static Tally of(Ranked ranked) {
             return switch (ranked.edit) {
-                case JsonEdit.Calculate(var arithmetic, Long n) when arithmetic == Arithmetic.ADD ->
+                case JsonEdit.Calculate(var arithmetic, Long n, _)
+                        when arithmetic == Arithmetic.ADD ->
                         new Tally(n, n < 0 ? -n : n, 0, 0, ranked.dot);
                 case JsonEdit.Append(var text) ->
                         new Tally(
@@ -60,7 +61,8 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
         }
     }
 
-    private record Result(Object input, Object output) {}
+    /// @param overflows whether a calculation was left out
+    record Result(Object input, Object output, boolean overflows) {}
 
     /// The weight of a [Tally] and a [Result].
     private static final long SUMS = Weighed.object(36) + 3 * Weighed.object(8);
@@ -78,7 +80,7 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
 
     abstract long weight();
 
-    abstract Object compute(Object value);
+    abstract Result compute(Object value);
 
     @Override
     public abstract Block firstLeaf();
@@ -88,20 +90,28 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
         return new Branch(this, right);
     }
 
-    /// @param value a [Long], [Double] or [Boolean]
+    /// @param value a [Number] or a [Boolean]
     Object applyTo(Object value) {
+        return result(value).output;
+    }
+
+    boolean overflows(Number value) {
+        return result(value).overflows;
+    }
+
+    Result result(Object value) {
         if (value instanceof Long start
                 && tally.reach >= 0
                 && start <= Long.MAX_VALUE - tally.reach
                 && start >= Long.MIN_VALUE + tally.reach) {
-            return start + tally.sum; // no order can overflow
+            return new Result(value, start + tally.sum, false); // no order can overflow
         }
         var result = latest;
         if (result == null || !result.input.equals(value)) {
-            result = new Result(value, compute(value));
+            result = compute(value);
             latest = result;
         }
-        return result.output;
+        return result;
     }
 
     private static final class Branch extends EditTree {
@@ -158,8 +168,10 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
         }
 
         @Override
-        Object compute(Object value) {
-            return right.applyTo(left.applyTo(value));
+        Result compute(Object value) {
+            var first = left.result(value);
+            var second = right.result(first.output);
+            return new Result(value, second.output, first.overflows || second.overflows);
         }
     }
 
@@ -176,6 +188,7 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
         private final List<ReplicaId> replicas;
         private final int count;
         final long firstRank;
+        final Dot firstDot;
         private final long lastRank;
         private final long lastCounter;
 
@@ -200,6 +213,7 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
             replicas = Notes.replicas(numbers);
             count = edits.size() + (before == null ? 0 : before.count);
             firstRank = before == null ? edits.getFirst().rank : before.firstRank;
+            firstDot = before == null ? edits.getFirst().dot : before.firstDot;
             lastRank = rank;
             lastCounter = counter;
         }
@@ -270,7 +284,7 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
 
         @Override
         long weight() {
-            return Weighed.object(44)
+            return Weighed.object(48)
                     + SUMS
                     + bytes.weight()
                     + Weighed.array(4L * replicas.size())
@@ -278,12 +292,15 @@ abstract sealed class EditTree implements LeafTree<EditTree> {
         }
 
         @Override
-        Object compute(Object value) {
+        Result compute(Object value) {
             var result = value;
+            var overflows = false;
             for (var each : list()) {
-                result = each.edit.applyTo(result);
+                var next = each.edit.applyTo(result);
+                overflows |= next.equals(result) && each.edit.overflows(result);
+                result = next;
             }
-            return result;
+            return new Result(value, result, overflows);
         }
     }
 }

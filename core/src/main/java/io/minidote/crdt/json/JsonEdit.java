@@ -5,13 +5,15 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.json.Arithmetic;
+import java.math.BigInteger;
 import java.util.List;
 
 /// A change of a scalar that applies to whichever value wins. It leaves a value of another kind as
 /// it is, and so does a calculation that would overflow.
 public sealed interface JsonEdit {
 
-    record Calculate(Arithmetic arithmetic, Number operand) implements JsonEdit {}
+    /// @param isExact only with an integer as operand, and always with one above 2⁶³ − 1
+    record Calculate(Arithmetic arithmetic, Number operand, boolean isExact) implements JsonEdit {}
 
     /// @param content with its escapes, without quotes
     record Append(Bytes content) implements JsonEdit {}
@@ -25,16 +27,39 @@ public sealed interface JsonEdit {
     int APPEND = 2;
     int CALCULATE = 3;
 
+    /// From here on each arithmetic has an exact kind for signed integers, and one for greater
+    /// ones.
+    int EXACT = 9;
+
     List<Arithmetic> ARITHMETICS = List.of(Arithmetic.ADD, Arithmetic.MULTIPLY, Arithmetic.RAISE);
 
-    /// @param value a [Long], [Double] or [Boolean]
+    /// Whether it keeps all digits of an integer above 2⁶³ − 1. The edits of format level 3 round
+    /// it to a double, and must do so at each replica.
+    default boolean isExact() {
+        return false;
+    }
+
+    private Object input(Object value) {
+        return value instanceof BigInteger great && !isExact()
+                ? (Object) great.doubleValue()
+                : value;
+    }
+
+    /// @param value a [Number] or a [Boolean]
     default Object applyTo(Object value) {
-        if (this instanceof Calculate(var arithmetic, var operand)
-                && value instanceof Number number) {
+        var input = input(value);
+        if (this instanceof Calculate(var arithmetic, var operand, _)
+                && input instanceof Number number) {
             var result = arithmetic.apply(number, operand);
-            return result == null ? value : result;
+            return result == null ? input : result;
         }
-        return this instanceof Switch(var to) && value instanceof Boolean ? (Object) to : value;
+        return this instanceof Switch(var to) && input instanceof Boolean ? (Object) to : input;
+    }
+
+    default boolean overflows(Object value) {
+        return this instanceof Calculate(var arithmetic, var operand, _)
+                && input(value) instanceof Number number
+                && arithmetic.apply(number, operand) == null;
     }
 
     static void write(JsonEdit edit, CausalWriter out) {
@@ -44,8 +69,11 @@ public sealed interface JsonEdit {
                 out.writeByte(APPEND);
                 PathStep.writeString(content, out);
             }
-            case Calculate(var arithmetic, var operand) ->
-                    write(CALCULATE + 2 * ARITHMETICS.indexOf(arithmetic), operand, out);
+            case Calculate(var arithmetic, var operand, var isExact) ->
+                    write(
+                            (isExact ? EXACT : CALCULATE) + 2 * ARITHMETICS.indexOf(arithmetic),
+                            operand,
+                            out);
         }
     }
 
@@ -55,23 +83,33 @@ public sealed interface JsonEdit {
             out.writeSigned(whole);
         } else {
             out.writeByte(kind + 1);
-            out.writeLong(Double.doubleToLongBits(operand.doubleValue()));
+            out.writeLong(
+                    operand instanceof BigInteger
+                            ? operand.longValue()
+                            : Double.doubleToLongBits(operand.doubleValue()));
         }
     }
 
     static JsonEdit read(CausalReader in) {
-        var kind = (int) in.readVarint(CALCULATE + 2L * ARITHMETICS.size() - 1, "a kind of edit");
+        var kind = (int) in.readVarint(EXACT + 2L * ARITHMETICS.size() - 1, "a kind of edit");
         if (kind < CALCULATE) {
             return kind == APPEND ? new Append(PathStep.readString(in)) : new Switch(kind == TRUE);
         }
-        var arithmetic = ARITHMETICS.get((kind - CALCULATE) / 2);
+        var arithmetic = ARITHMETICS.get((kind - CALCULATE) / 2 % ARITHMETICS.size());
         if ((kind - CALCULATE) % 2 == 0) {
-            return new Calculate(arithmetic, in.readSigned());
+            return new Calculate(arithmetic, in.readSigned(), kind >= EXACT);
+        }
+        if (kind >= EXACT) {
+            var bits = in.readLong();
+            if (bits >= 0) {
+                throw in.malformed(in.position(), "an integer of 64 bits", Long.toString(bits));
+            }
+            return new Calculate(arithmetic, new BigInteger(Long.toUnsignedString(bits)), true);
         }
         var operand = Double.longBitsToDouble(in.readLong());
         if (!Double.isFinite(operand)) {
             throw in.malformed(in.position(), "a finite number", Double.toString(operand));
         }
-        return new Calculate(arithmetic, operand);
+        return new Calculate(arithmetic, operand, false);
     }
 }

@@ -10,6 +10,7 @@ import io.minidote.crdt.json.EditTree.Block;
 import io.minidote.crdt.json.EditTree.Ranked;
 import io.minidote.crdt.json.EditTree.Tally;
 import io.minidote.json.JsonNumbers;
+import io.minidote.json.JsonText;
 import io.minidote.json.TextValue;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,26 +108,78 @@ record JsonEdits(@Nullable EditTree tree, int known) implements Weighed {
             case 'n' -> scalar;
             case '"' -> appendTo(scalar);
             case 't', 'f' -> Bytes.of(tree.applyTo(value.isTrue()).toString());
-            default -> JsonNumbers.print((Number) tree.applyTo(value.number()));
+            default -> JsonNumbers.print((Number) tree.applyTo(value.exactNumber()));
         };
     }
 
     private Bytes appendTo(Bytes string) {
         var out = new ByteWriter(Math.toIntExact(string.length() + tally().appended()));
         out.writeRaw(string, 0, string.length() - 1);
-        for (var each : list()) {
+        writeAppended(list(), out);
+        out.writeByte('"');
+        return out.toBytes();
+    }
+
+    private static void writeAppended(List<Ranked> edits, ByteWriter out) {
+        for (var each : edits) {
             if (each.edit() instanceof JsonEdit.Append(var content)) {
                 out.writeRaw(content);
             }
         }
-        out.writeByte('"');
-        return out.toBytes();
+    }
+
+    /// Whether a calculation on a value is left out, because its result is no number of 64 bits.
+    boolean overflow(@Nullable Assigned value) {
+        return tree != null && start(value) instanceof Number number && tree.overflows(number);
+    }
+
+    /// The number or boolean that edits change; the kind of any other value.
+    private static Object start(@Nullable Assigned value) {
+        var text = value == null ? JsonText.NULL.value() : new TextValue(value.text());
+        return switch (text.kind()) {
+            case INTEGER, NUMBER -> text.exactNumber();
+            case BOOLEAN -> text.isTrue();
+            default -> text.kind();
+        };
+    }
+
+    /// Whether the same kinds of edits apply to two values, either of which may be missing.
+    static boolean areAlike(@Nullable Assigned one, @Nullable Assigned other) {
+        return switch (start(one)) {
+            case Number _ -> start(other) instanceof Number;
+            case Boolean _ -> start(other) instanceof Boolean;
+            case Object kind -> kind.equals(start(other));
+        };
+    }
+
+    static boolean fits(JsonEdit edit, @Nullable Assigned value) {
+        return switch (edit) {
+            case JsonEdit.Append _ -> value != null && value.isString();
+            case JsonEdit.Switch _ -> start(value) instanceof Boolean;
+            case JsonEdit.Calculate _ -> start(value) instanceof Number;
+        };
+    }
+
+    /// The edits that don't apply to a value; all if there is none.
+    List<Ranked> skipped(@Nullable Assigned value) {
+        var skipped = new ArrayList<Ranked>();
+        var result = start(value);
+        for (var each : list()) {
+            if (!fits(each.edit(), value) || each.edit().overflows(result)) {
+                skipped.add(each);
+            }
+            result = each.edit().applyTo(result);
+        }
+        return skipped;
     }
 
     /// The next dot that has to become stable before a fold into the value with this dot.
     DotSet awaited(Dot value) {
         if (tree == null) {
             return DotSet.EMPTY;
+        }
+        if (known == 0) {
+            return tree.firstLeaf().firstDot;
         }
         var leading = tree.firstLeaf().list(known + 1);
         return leading.size() > known && leading.getLast().rank() == leading.getFirst().rank()
@@ -165,9 +218,15 @@ record JsonEdits(@Nullable EditTree tree, int known) implements Weighed {
     }
 
     private static Assigned foldInto(Assigned value, List<Ranked> edits) {
-        return edits.isEmpty()
-                ? value
-                : value.withText(of(edits).applyTo(value.text()), edits.getLast().rank());
+        if (edits.isEmpty()) {
+            return value;
+        }
+        if (value.suffix() == null) {
+            return value.withText(of(edits).applyTo(value.text()), edits.getLast().rank());
+        }
+        var appended = new ByteWriter();
+        writeAppended(edits, appended);
+        return value.withSuffix(value.suffix().plus(appended.toBytes()), edits.getLast().rank());
     }
 
     @Override

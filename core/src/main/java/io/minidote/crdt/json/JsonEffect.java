@@ -7,6 +7,7 @@ import io.minidote.clock.Dot;
 import io.minidote.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The changes of one operation, in their order. They share its dot.
 ///
@@ -14,7 +15,8 @@ import java.util.List;
 /// entries that it has seen.
 ///
 /// @param changes at least one
-public record JsonEffect(List<Change> changes) {
+/// @param shortening nearly always null
+public record JsonEffect(List<Change> changes, Shortening.@Nullable Step shortening) {
 
     private static final int ASSIGN = 0;
     private static final int ASSIGN_WEAKLY = 1;
@@ -23,6 +25,10 @@ public record JsonEffect(List<Change> changes) {
     private static final int REMOVE_RANGE = 4;
     private static final int INSERT = 5;
     private static final int EDITED = 6;
+
+    public JsonEffect(List<Change> changes) {
+        this(changes, null);
+    }
 
     public sealed interface Change {
         List<PathStep> path();
@@ -52,7 +58,15 @@ public record JsonEffect(List<Change> changes) {
 
     /// Whether it can add nothing to a state.
     public boolean removes() {
-        return !FewElements.anyMatch(changes, change -> !removes(change));
+        return shortening == null && !FewElements.anyMatch(changes, change -> !removes(change));
+    }
+
+    /// Whether it needs the format level [Content#EXTENDED].
+    public boolean isExtended() {
+        return shortening != null
+                || FewElements.anyMatch(
+                        changes,
+                        change -> change instanceof Edited edited && edited.edit().isExact());
     }
 
     static boolean removes(Change change) {
@@ -64,12 +78,13 @@ public record JsonEffect(List<Change> changes) {
     }
 
     public void write(CausalWriter out) {
+        if (shortening != null) {
+            out.writeByte(0); // no number of changes
+            shortening.write(out);
+        }
         out.writeVarint(changes.size());
         for (var change : changes) {
-            out.writeVarint(change.path().size());
-            for (var step : change.path()) {
-                PathStep.write(step, out);
-            }
+            PathStep.writePath(change.path(), out);
             write(change, out);
         }
     }
@@ -109,16 +124,13 @@ public record JsonEffect(List<Change> changes) {
     }
 
     public static JsonEffect read(CausalReader in) {
+        var shortening = in.skip(0) ? Shortening.Step.read(in) : null;
         var count = readSome("changes", in);
         var changes = new ArrayList<Change>(1);
         while (changes.size() < count) {
-            var path = new ArrayList<PathStep>(0);
-            for (var left = in.readVarint(JsonText.DEEPEST, "a path"); left > 0; left--) {
-                path.add(PathStep.read(in));
-            }
-            changes.add(read(path, in));
+            changes.add(read(PathStep.readPath(in), in));
         }
-        return new JsonEffect(changes);
+        return new JsonEffect(changes, shortening);
     }
 
     private static Change read(List<PathStep> path, CausalReader in) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// All entries at and below one path: values, edits, and the existence of an element.
@@ -120,6 +121,29 @@ final class JsonNode implements Siblings {
         return shown == null ? null : children.find(child, shown.dot());
     }
 
+    /// The child at a step, shown or hidden; null if there is none.
+    @Nullable JsonNode child(PathStep child) {
+        var spot = find(child);
+        if (spot != null || hidden == null) {
+            return spot == null ? null : spot.node();
+        }
+        var near = LeafTree.leaf(hidden, LeafTree.last(hidden, leaf -> order(leaf, child) <= 0));
+        return order(near, child) == 0 ? (JsonNode) near : null;
+    }
+
+    /// Whether an edit at or below it [is exact][JsonEdit#isExact].
+    boolean hasExactEdits() {
+        return edits.list().stream().anyMatch(each -> each.edit().isExact())
+                || Stream.concat(contestedChildren().stream(), hiddenNodes().stream())
+                        .anyMatch(JsonNode::hasExactEdits);
+    }
+
+    List<JsonNode> contestedChildren() {
+        return LeafTree.list(children.pieces(), Siblings::isContested).stream()
+                .map(JsonNode.class::cast)
+                .toList();
+    }
+
     List<JsonNode> hiddenNodes() {
         return hidden == null
                 ? List.of()
@@ -137,6 +161,10 @@ final class JsonNode implements Siblings {
 
     JsonNode under(@Nullable Dot owner) {
         return with(exists, values, edits, owner);
+    }
+
+    JsonNode at(PathStep step) {
+        return new JsonNode(step, exists, values, shown, edits, children, hidden);
     }
 
     JsonNode with(JsonEdits edits) {
@@ -378,7 +406,7 @@ final class JsonNode implements Siblings {
     void writeValue(ByteWriter out) {
         var text = value().text();
         if (!value().isContainer()) {
-            out.writeRaw(edits.applyTo(text));
+            out.writeRaw(edits.applyTo(value().whole()));
             return;
         }
         out.writeByte(text.at(0));
@@ -399,7 +427,7 @@ final class JsonNode implements Siblings {
         if (shown == null || children.pieces() != null) {
             return children.pieces() == null ? 0 : children.pieces().length() + 1;
         }
-        return shown.text().length() + (shown.text().at(0) == '"' ? edits.tally().appended() : 0);
+        return shown.length() + (shown.isString() ? edits.tally().appended() : 0);
     }
 
     @Override
@@ -414,8 +442,7 @@ final class JsonNode implements Siblings {
 
     @Override
     public long noteBytes() {
-        var steps = step instanceof PathStep.Element element ? element.key().depth + 1L : 1;
-        return NOTE_BYTES * steps + (children.pieces() == null ? 0 : children.pieces().noteBytes());
+        return NOTE_BYTES + (children.pieces() == null ? 0 : children.pieces().noteBytes());
     }
 
     @Override
@@ -448,6 +475,7 @@ final class JsonNode implements Siblings {
     @Override
     public boolean isContested() {
         return values.size() > 1
+                || !edits.isEmpty()
                 || hidden != null
                 || children.pieces() != null && children.pieces().isContested();
     }

@@ -32,7 +32,7 @@ public sealed interface JsonOperation {
     /// Empties a container, or assigns 0 to a number. Other values stay.
     record Clear(JsonPlace place) implements JsonOperation {}
 
-    /// @param operand a [Long] or a finite [Double]
+    /// @param operand an integer of 64 bits or a finite [Double]
     record Calculate(JsonPlace place, Arithmetic arithmetic, Number operand)
             implements JsonOperation {}
 

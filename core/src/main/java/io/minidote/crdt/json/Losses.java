@@ -1,106 +1,293 @@
 package io.minidote.crdt.json;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.dots.Beaten;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.json.JsonNumbers;
 import io.minidote.json.JsonPlace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Finds the assignments that concurrent ones hide: at the same path, or by a value above that has
-/// no room for them. It visits only nodes with hidden entries.
-final class Losses {
+/// Finds the updates that a document has stopped showing, although no update that saw them has
+/// replaced them. Their entries are still there, hidden, until they are stable.
+///
+/// A hidden value is no loss if an equal one shows in its place. The search visits only contested
+/// nodes.
+public final class Losses {
 
+    /// A node on the way from the root.
+    ///
+    /// @param listed the dots of the values above that were found, whose texts include their parts
+    private record Visit(@Nullable Visit above, JsonNode node, DotSet listed) {}
+
+    /// The place of a node in the earlier state.
+    ///
+    /// @param node null if it showed nothing
+    private record Earlier(JsonPlace place, @Nullable JsonNode node) {}
+
+    private final Supplier<Content> before;
+    private final Visit root;
+    private final Predicate<Dot> isMeant;
     private final List<Beaten> found = new ArrayList<>(0);
+    private @Nullable JsonNode earlierRoot;
 
-    List<Beaten> list() {
+    /// Accepts the dots that count although the earlier state did not show them.
+    private Predicate<Dot> isNew = _ -> false;
+
+    /// The effect that has hidden the entries, if it is known.
+    private @Nullable Stamp cause;
+
+    private Losses(Supplier<Content> before, Content after, Predicate<Dot> isMeant) {
+        this.before = before;
+        this.isMeant = isMeant;
+        root = new Visit(null, after.node(), DotSet.EMPTY);
+    }
+
+    /// A search for the updates of one replica.
+    ///
+    /// @param before in the order keys of `after`
+    public static Losses of(ReplicaId origin, Supplier<Content> before, Content after) {
+        return new Losses(before, after, dot -> dot.replica().equals(origin));
+    }
+
+    /// The assignments of all replicas that other assignments hide.
+    public static List<Beaten> assignments(Content content) {
+        if (!content.isContested()) {
+            return List.of();
+        }
+        var losses = new Losses(() -> content, content, _ -> true);
+        losses.isNew = _ -> true;
+        return losses.everywhere().stream()
+                .filter(each ->
+                        !each.time().equals(HybridTime.ZERO) && !each.by().equals(Beaten.UNKNOWN))
+                .toList();
+    }
+
+    public List<Beaten> everywhere() {
+        search(root);
         return found;
     }
 
-    /// Searches along a path, and everything below its end.
-    ///
-    /// @param since the time of the nearest value above that has one
-    void search(JsonNode node, JsonPlace place, long since, List<PathStep> path) {
-        if (node.shown == null || !node.isContested()) {
-            return;
+    /// The losses at the paths of one effect between the two states. An effect of an interactive
+    /// transaction may itself be hidden from the start.
+    public List<Beaten> at(JsonEffect effect, Stamp stamp) {
+        var isOwn = isMeant.test(stamp.dot());
+        isNew = stamp.dot()::equals;
+        cause = stamp;
+        found.clear();
+        List<PathStep> listed = null;
+        for (var change : effect.changes()) {
+            var path = change.path();
+            if (listed != null
+                    && path.size() > listed.size()
+                    && path.subList(0, listed.size()).equals(listed)) {
+                continue; // a member of an object that the same patch has made
+            }
+
+            var hidesNothing =
+                    change instanceof JsonEffect.Insert
+                            || change instanceof JsonEffect.Edited(_, _, var edit)
+                                    && !(edit instanceof JsonEdit.Calculate);
+            var visit = hidesNothing && !isOwn ? null : root;
+            for (var step : path) {
+                visit = visit == null ? null : child(visit, step);
+            }
+            if (visit != null) {
+                search(visit, change, stamp.dot());
+            }
+            if (isOwn
+                    && change instanceof JsonEffect.Assign
+                    && visit != null
+                    && visit.node.shown == null) {
+                listed = path;
+            }
         }
-        var time = node.shown.time() == Assigned.NO_TIME ? since : node.shown.time();
-        if (path.isEmpty()) {
-            addRivals(node, place, time);
-            searchChildren(node.children.pieces(), 0, place, time);
-            node.hiddenNodes().forEach(child -> addDisplaced(node, child, place, time));
-            return;
-        }
-        var spot = node.find(path.getFirst());
-        if (spot != null) {
-            var inner = place(place, spot.node(), node.children.indexOf(spot));
-            search(spot.node(), inner, time, path.subList(1, path.size()));
-        } else if (node.hidden != null) {
-            var step = path.getFirst();
-            var at =
-                    LeafTree.last(node.hidden, leaf -> ((JsonNode) leaf).step.compareTo(step) <= 0);
-            addDisplaced(node, (JsonNode) LeafTree.leaf(node.hidden, at), place, time);
-        }
+        return List.copyOf(found);
     }
 
-    private void searchChildren(@Nullable Siblings piece, int index, JsonPlace place, long since) {
-        if (piece instanceof Siblings.Branch branch && branch.isContested()) {
-            searchChildren(branch.left(), index, place, since);
-            searchChildren(branch.right(), index + branch.left().count(), place, since);
-        } else if (piece instanceof JsonNode child) {
-            search(child, place(place, child, index), since, List.of());
-        }
+    private static @Nullable Visit child(Visit visit, PathStep step) {
+        var node = visit.node.isContested() ? visit.node.child(step) : null;
+        return node == null ? null : new Visit(visit, node, visit.listed);
     }
 
-    private static JsonPlace place(JsonPlace parent, JsonNode child, long index) {
-        return child.step instanceof PathStep.Member member
-                ? parent.member(member.unescaped())
-                : parent.element((int) index);
-    }
-
-    private void addRivals(JsonNode node, JsonPlace place, long since) {
-        for (var value : node.values) {
-            if (value != node.shown && value.time() != Assigned.NO_TIME) {
-                var text = textWith(node, value);
-                if (text.compareTo(new NodeValue(node).text()) != 0) {
-                    add(place, value, text, node.value(), since);
+    private void search(Visit visit, JsonEffect.Change change, Dot dot) {
+        var node = visit.node;
+        switch (change) {
+            case JsonEffect.Insert(_, var gap, var values) -> {
+                for (var i = 0; i < values.size(); i++) {
+                    var element = child(visit, new PathStep.Element(gap.key(dot, i), dot));
+                    if (element != null) {
+                        search(element);
+                    }
                 }
             }
+            case JsonEffect.Edited(_, _, var edit) -> {
+                if (isMeant.test(dot) && !JsonEdits.fits(edit, node.shown)) {
+                    add(visit, dot, describe(edit));
+                } else if (hasEdits(node) && node.edits.overflow(node.shown)) {
+                    addEdits(visit);
+                }
+            }
+            case JsonEffect.RemoveRange _ -> search(visit, node.hiddenNodes(), visit.listed);
+            case JsonEffect.Assign _, JsonEffect.Remove _, JsonEffect.Clear _ -> search(visit);
         }
     }
 
-    /// Adds the assignments at and below a child for which the parent's value has no room.
-    private void addDisplaced(JsonNode parent, JsonNode child, JsonPlace place, long since) {
-        if (parent.ownerOf(child.step) == null) {
-            addHidden(child, place, parent.value(), since);
-        }
+    private void search(Visit visit, List<JsonNode> children, DotSet listed) {
+        children.forEach(child -> search(new Visit(visit, child, listed)));
     }
 
-    private void addHidden(JsonNode node, JsonPlace above, Assigned by, long since) {
-        var index = node.step instanceof PathStep.Element element ? element.key().offset : 0;
-        var place = place(above, node, index);
+    private void search(Visit visit) {
+        var node = visit.node;
+        var listed = visit.listed;
         for (var value : node.values) {
-            if (value.time() != Assigned.NO_TIME) {
-                add(place, value, textWith(node, value), by, since);
+            if (value != node.shown
+                    && isMeant.test(value.dot())
+                    && !listed.contains(value.dot())
+                    && isLost(visit, value)) {
+                add(visit, value.dot(), textWith(node, value));
+                listed = listed.with(value.dot());
             }
         }
-        node.hiddenNodes().forEach(child -> addHidden(child, place, by, since));
+        if (hasEdits(node)) {
+            addEdits(visit);
+        }
+        search(visit, node.contestedChildren(), listed);
+        search(visit, node.hiddenNodes(), listed);
+    }
+
+    private boolean isLost(Visit visit, Assigned value) {
+        var node = visit.node;
+        var isInserted =
+                node.step instanceof PathStep.Element element && !element.key().isLiteral();
+        if (value.isPart() && !isInserted && (node.shown == null || node.shown.isPart())) {
+            return false; // it is hidden with its container
+        }
+        return (isNew.test(value.dot()) || shows(earlier(visit).node, value.dot()))
+                && !shows(node, value.dot());
+    }
+
+    /// Whether a node shows the value with a dot, or an equal one.
+    private static boolean shows(@Nullable JsonNode node, Dot dot) {
+        return node != null
+                && node.shown != null
+                && node.values.stream()
+                        .filter(value -> value.dot().equals(dot))
+                        .anyMatch(value ->
+                                value == node.shown
+                                        || textWith(node, value)
+                                                        .compareTo(new NodeValue(node).text())
+                                                == 0);
     }
 
     /// The text that a node would show if it had only this value.
     private static Bytes textWith(JsonNode node, Assigned value) {
-        return new NodeValue(node.with(true, List.of(value), node.edits, Content.TOP)).text();
+        return new NodeValue(node.with(true, List.of(value), node.edits, value.dot())).text();
     }
 
-    private void add(JsonPlace place, Assigned lost, Bytes text, Assigned by, long since) {
-        found.add(
-                new Beaten(
-                        place.isRoot() ? Bytes.EMPTY : Bytes.of(place.toString()),
-                        lost.dot(),
-                        new HybridTime(lost.time()),
-                        text,
-                        by.dot(),
-                        new HybridTime(since)));
+    private boolean hasEdits(JsonNode node) {
+        return node.edits.tally().firsts().anyMatch(isMeant);
+    }
+
+    private void addEdits(Visit visit) {
+        var node = visit.node;
+        var old = earlier(visit).node;
+        if (!node.edits.overflow(node.shown)
+                && (old == null || JsonEdits.areAlike(old.shown, node.shown))) {
+            return;
+        }
+        Set<Dot> applied = new TreeSet<>();
+        if (old != null) {
+            old.edits.list().forEach(each -> applied.add(each.dot()));
+            old.edits.skipped(old.shown).forEach(each -> applied.remove(each.dot()));
+        }
+        for (var each : node.edits.skipped(node.shown)) {
+            if (isMeant.test(each.dot())
+                    && (applied.contains(each.dot()) || isNew.test(each.dot()))) {
+                add(visit, each.dot(), describe(each.edit()));
+            }
+        }
+    }
+
+    private static Bytes describe(JsonEdit edit) {
+        return Bytes.of(
+                switch (edit) {
+                    case JsonEdit.Append(var content) -> "append \"" + content.text() + '"';
+                    case JsonEdit.Switch(var to) -> "toggle to " + to;
+                    case JsonEdit.Calculate(var arithmetic, var operand, _) -> {
+                        var verb =
+                                switch (arithmetic) {
+                                    case ADD -> "increment by ";
+                                    case MULTIPLY -> "multiply by ";
+                                    case RAISE -> "raise to ";
+                                };
+                        yield verb + JsonNumbers.print(operand).text();
+                    }
+                });
+    }
+
+    /// An element that was not shown has its index in its assignment or insert.
+    private Earlier earlier(Visit visit) {
+        if (visit.above == null) {
+            earlierRoot = earlierRoot == null ? before.get().node() : earlierRoot;
+            return new Earlier(JsonPlace.ROOT, earlierRoot.shown == null ? null : earlierRoot);
+        }
+        var parent = earlier(visit.above);
+        var spot = parent.node == null ? null : parent.node.find(visit.node.step);
+        var place =
+                visit.node.step instanceof PathStep.Member member
+                        ? parent.place.member(member.unescaped())
+                        : parent.place.element(
+                                parent.node == null || spot == null
+                                        ? (int) visit.node.firstKey().offset
+                                        : parent.node.children.indexOf(spot));
+        return new Earlier(place, spot == null ? null : spot.node());
+    }
+
+    private void add(Visit visit, Dot lost, Bytes text) {
+        var place = earlier(visit).place;
+        var by = winner(visit);
+        if (cause != null
+                && !cause.dot().equals(lost)
+                && (by.equals(Beaten.UNKNOWN) || isMeant.test(by) || cause.saw(by))) {
+            by = cause.dot();
+        }
+        var field = place.isRoot() ? Bytes.EMPTY : Bytes.of(place.toString());
+        found.add(new Beaten(field, lost, time(visit, lost), text, by, time(visit, by)));
+    }
+
+    /// The value that shows in place of a node's entries. A removal leaves no dot.
+    private static Dot winner(Visit visit) {
+        var highest = visit;
+        while (highest.above != null && highest.above.node.shown == null) {
+            highest = highest.above;
+        }
+        var parent = highest.above == null ? null : highest.above.node;
+        var winner =
+                parent != null && parent.ownerOf(highest.node.step) == null
+                        ? parent.shown
+                        : highest.node.shown;
+        return winner == null ? Beaten.UNKNOWN : winner.dot();
+    }
+
+    /// A part has the time of its assignment. Edits and inserts keep none.
+    private HybridTime time(Visit visit, Dot dot) {
+        for (var each = visit; each != null; each = each.above) {
+            for (var value : each.node.values) {
+                if (value.dot().equals(dot) && value.time() != Assigned.NO_TIME) {
+                    return new HybridTime(value.time());
+                }
+            }
+        }
+        return cause != null && cause.dot().equals(dot) ? cause.time() : HybridTime.ZERO;
     }
 }

@@ -97,7 +97,7 @@ final class NodeCodec {
             out.writeVarint(value.position());
         }
         out.writeVarint(value.folded());
-        out.writeBytes(value.text());
+        out.writeBytes(value.whole());
     }
 
     /// @param isKept whether this replica has written the bytes, so that the text needs no check
@@ -111,7 +111,7 @@ final class NodeCodec {
                 step instanceof PathStep.Member ? in.readVarint(OrderKey.MOST, "a position") : 0;
         var folded = in.readVarint(OrderKey.MOST, "a rank");
         var text = isKept ? in.readBytes() : JsonEffect.readValue(depth, in).bytes();
-        var value = new Assigned(dot, strength, time, position, text, folded, null);
+        var value = new Assigned(dot, strength, time, position, text, folded);
         if (folded > 0 && value.isContainer()) {
             throw in.malformed(in.position(), "edits in a scalar", "some in a container");
         }
@@ -158,7 +158,7 @@ final class NodeCodec {
         if (value.isContainer() && value.text().length() > 2) {
             throw in.malformed(in.position(), "a container without children", "a full one");
         }
-        return value;
+        return value.withText(value.text(), value.folded());
     }
 
     private static JsonEdits readEdits(CausalReader in) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 record NodeValue(JsonNode node) implements JsonValue {
 
     private TextValue scalar() {
-        return new TextValue(node.edits.applyTo(node.value().text()));
+        return new TextValue(node.edits.applyTo(node.value().whole()));
     }
 
     @Override
@@ -60,7 +60,7 @@ record NodeValue(JsonNode node) implements JsonValue {
 
     @Override
     public long stringLength() {
-        return new TextValue(node.value().text()).stringLength() + node.edits.tally().content();
+        return node.value().stringLength() + node.edits.tally().content();
     }
 
     @Override

@@ -100,7 +100,7 @@ record Notes(List<ReplicaId> replicas, Bytes bytes) implements Weighed {
             } else if (form == INSERT && key.replica != null) {
                 encode(key.replica, key.counter, counters, out);
             } else if (form == ANY_KEY) {
-                var shared = shared(key, base);
+                var shared = key.sharedSteps(base);
                 out.writeVarint(shared);
                 OrderKey.write(key, shared, out);
             }
@@ -121,19 +121,6 @@ record Notes(List<ReplicaId> replicas, Bytes bytes) implements Weighed {
             ReplicaId replica, long counter, Counters counters, CausalWriter out) {
         out.writeReplica(replica);
         out.writeSigned(counter - counters.swap(out.numbers().find(replica), counter));
-    }
-
-    /// The number of keys with which the chains of two keys begin alike.
-    private static int shared(OrderKey one, OrderKey other) {
-        var shared = Math.min(one.depth, other.depth) + 1;
-        var theirs = other.upTo(one.depth);
-        for (var mine = one.upTo(other.depth);
-                mine != theirs && mine != null && theirs != null;
-                mine = mine.parent) {
-            shared = mine.compareLast(theirs) == 0 ? shared : mine.depth;
-            theirs = theirs.parent;
-        }
-        return shared;
     }
 
     boolean isEmpty() {

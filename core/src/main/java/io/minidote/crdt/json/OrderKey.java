@@ -73,6 +73,24 @@ public final class OrderKey implements Comparable<OrderKey>, Weighed {
         return more == 0 ? this : new OrderKey(parent, side, slot, replica, counter, offset + more);
     }
 
+    /// The same insert and offset at another place.
+    OrderKey below(OrderKey parent, int side, long slot) {
+        return new OrderKey(parent, side, slot, replica, counter, offset);
+    }
+
+    /// The number of keys with which both chains begin alike.
+    int sharedSteps(OrderKey other) {
+        var shared = Math.min(depth, other.depth) + 1;
+        var theirs = other.upTo(depth);
+        for (var mine = upTo(other.depth);
+                mine != theirs && mine != null && theirs != null;
+                mine = mine.parent) {
+            shared = mine.compareLast(theirs) == 0 ? shared : mine.depth;
+            theirs = theirs.parent;
+        }
+        return shared;
+    }
+
     /// Whether only the dot and the offset may differ.
     boolean sharesSlot(OrderKey other) {
         return side == other.side && slot == other.slot && Objects.equals(parent, other.parent);

@@ -8,6 +8,8 @@ import io.minidote.clock.Dot;
 import io.minidote.json.JsonStrings;
 import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue;
+import java.util.ArrayList;
+import java.util.List;
 
 /// The name of a child that is the same at all replicas. A _path_ is a list of these.
 public sealed interface PathStep extends Comparable<PathStep>, Weighed {
@@ -60,6 +62,21 @@ public sealed interface PathStep extends Comparable<PathStep>, Weighed {
             case Member(var name) -> Weighed.object(4) + name.weight();
             case Element(var key, var dot) -> Weighed.object(8) + key.weight() + dot.weight();
         };
+    }
+
+    static void writePath(List<PathStep> path, CausalWriter out) {
+        out.writeVarint(path.size());
+        for (var step : path) {
+            write(step, out);
+        }
+    }
+
+    static List<PathStep> readPath(CausalReader in) {
+        var path = new ArrayList<PathStep>(0);
+        for (var left = in.readVarint(JsonText.DEEPEST, "a path"); left > 0; left--) {
+            path.add(read(in));
+        }
+        return path;
     }
 
     static void write(PathStep step, CausalWriter out) {

@@ -7,14 +7,17 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.json.JsonEffect.Change;
 import io.minidote.json.Arithmetic;
+import io.minidote.json.JsonNumbers;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue.Kind;
 import io.minidote.json.TextValue;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Turns an operation into changes: it resolves names and indexes to paths.
@@ -49,17 +52,26 @@ public final class Preparation {
     private final Content content;
     private final ReplicaId self;
     private final List<Change> changes = new ArrayList<>(1);
+    private final boolean isExtended;
     private @Nullable JsonNode root;
 
-    Preparation(Content content, ReplicaId self) {
+    /// For the longest key that it has made, if that is long.
+    private @Nullable Shortcut wanted;
+
+    Preparation(Content content, ReplicaId self, int level) {
+        isExtended = level >= Content.EXTENDED;
         this.content = content;
         this.self = self;
     }
 
     /// Empty if the operation changes nothing.
-    List<Change> changes(JsonOperation operation) {
+    Optional<JsonEffect> effect(JsonOperation operation, Shortening shortening) {
         add(operation);
-        return changes;
+        if (changes.isEmpty()) {
+            return Optional.empty();
+        }
+        var mayShorten = isExtended && changes.getFirst() instanceof JsonEffect.Insert;
+        return Optional.of(new JsonEffect(changes, mayShorten ? shortening.next(wanted) : null));
     }
 
     private void add(JsonOperation operation) {
@@ -253,7 +265,7 @@ public final class Preparation {
 
     private void calculate(Target target, Arithmetic arithmetic, Number operand) {
         var node = require(target, Kind.NUMBER);
-        var value = new NodeValue(node).number();
+        var value = new NodeValue(node).exactNumber();
         if (!(operand instanceof Long) && !Double.isFinite(operand.doubleValue())
                 || arithmetic.apply(value, operand) == null) {
             throw refusal(
@@ -261,8 +273,18 @@ public final class Preparation {
                     "is %s, and with %s the result is not a number of 64 bits"
                             .formatted(value, operand));
         }
-        var exact = operand instanceof Long ? operand : Double.valueOf(operand.doubleValue());
-        edit(target, node, new JsonEdit.Calculate(arithmetic, exact));
+        var number =
+                operand instanceof Long
+                        ? operand
+                        : JsonNumbers.exact(
+                                operand.doubleValue(), () -> JsonNumbers.print(operand));
+        // Below its level the writer refuses an exact edit, and names the members to upgrade.
+        var isExact =
+                JsonNumbers.isInteger(number)
+                        && (isExtended
+                                || value instanceof BigInteger
+                                || number instanceof BigInteger);
+        edit(target, node, new JsonEdit.Calculate(arithmetic, number, isExact));
     }
 
     private void append(Target target, JsonText string) {
@@ -291,9 +313,14 @@ public final class Preparation {
         if (!values.isEmpty()) {
             var left = at == 0 ? null : elements.key(at - 1);
             var right = at == elements.count() ? null : elements.key(at);
-            changes.add(
-                    new JsonEffect.Insert(
-                            target.path, Gap.between(left, right, self), List.copyOf(values)));
+            var gap = Gap.between(left, right, self, elements.count());
+            changes.add(new JsonEffect.Insert(target.path, gap, List.copyOf(values)));
+            var spine = gap.parent();
+            if (spine != null
+                    && gap.isLong(elements.count())
+                    && (wanted == null || wanted.spine().depth < spine.depth)) {
+                wanted = new Shortcut(target.path, spine);
+            }
         }
     }
 

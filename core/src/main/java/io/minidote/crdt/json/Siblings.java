@@ -34,7 +34,7 @@ sealed interface Siblings extends LeafTree<Siblings>, Weighed
     /// neither edits nor a time.
     boolean isPackable();
 
-    /// Whether something here is hidden.
+    /// Whether something here is hidden, or has edits, which may not fit their value.
     boolean isContested();
 
     /// The key of the first child, which must be shown.

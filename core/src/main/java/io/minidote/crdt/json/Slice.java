@@ -75,8 +75,7 @@ record Slice(Bytes text, int from, int to, int count, List<Note> notes, boolean 
                         Assigned.NO_TIME,
                         areMembers ? note.key().offset : 0,
                         Bytes.EMPTY,
-                        note.folded(),
-                        null);
+                        note.folded());
         var step =
                 areMembers
                         ? new PathStep.Member(child.escapedName())

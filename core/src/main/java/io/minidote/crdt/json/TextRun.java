@@ -41,6 +41,16 @@ record TextRun(Bytes text, int count, OrderKey firstKey, Notes notes, boolean ar
         return notes.bytes().length();
     }
 
+    /// A long first key does not count: each further run would repeat it.
+    @Override
+    public long cost() {
+        var counted =
+                firstKey.depth > Gap.SHALLOW
+                        ? Math.min(noteBytes(), (long) NOTE_BYTES * count)
+                        : noteBytes();
+        return length() + NOTE_COST * counted;
+    }
+
     @Override
     public DotSet awaited() {
         return DotSet.EMPTY;

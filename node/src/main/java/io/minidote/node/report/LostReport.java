@@ -22,7 +22,7 @@ public record LostReport(Status.Lost lost) {
                     write.field().text(),
                     write.value(),
                     write.by().name(),
-                    write.since().instant().toString());
+                    write.since().millis() == 0 ? "not known" : write.since().instant().toString());
         }
         return table.toString();
     }

@@ -3,6 +3,7 @@ package io.minidote.crdt.json.path;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.json.Arithmetic;
+import io.minidote.json.JsonNumbers;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue;
@@ -143,17 +144,18 @@ public final class DocumentEditor {
         return value.kind().isNumber() ? value.number().doubleValue() != 0 : value.size() > 0;
     }
 
-    /// @param operand a [Long] or a finite [Double]
+    /// @param operand an integer of 64 bits or a finite [Double]
     /// @return the new numbers
     public List<Optional<Number>> calculate(Arithmetic arithmetic, Number operand) {
         return edit(
                 Kind::isNumber,
                 0,
                 (place, value) -> {
-                    var result = arithmetic.apply(value.number(), operand);
+                    var result = arithmetic.apply(value.exactNumber(), operand);
                     if (result == null) {
                         throw new DocumentError(
-                                value.kind() == Kind.INTEGER && operand instanceof Long
+                                JsonNumbers.isInteger(value.exactNumber())
+                                                && JsonNumbers.isInteger(operand)
                                         ? "numeric overflow"
                                         : "result is not a number");
                     }

@@ -3,10 +3,12 @@ package io.minidote.crdt.json.path;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.SavedText;
+import io.minidote.json.JsonNumbers;
 import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue;
 import io.minidote.json.JsonValue.Kind;
 import io.minidote.json.ParsedJson;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -87,8 +89,12 @@ public final class JsonValues {
     static boolean equal(JsonValue one, JsonValue other, boolean mixesNumbers, Budget budget) {
         budget.spend(1);
         var kind = one.kind();
-        if (kind.isNumber() && (mixesNumbers ? other.kind().isNumber() : kind == other.kind())) {
-            return compare(one.number(), other.number()) == 0;
+        if (kind.isNumber() && other.kind().isNumber()) {
+            var left = one.exactNumber();
+            var right = other.exactNumber();
+            return compare(left, right) == 0
+                    && (JsonNumbers.isInteger(left) == JsonNumbers.isInteger(right)
+                            || mixesNumbers && decimal(left).compareTo(decimal(right)) == 0);
         }
         if (kind != other.kind()) {
             return false;
@@ -116,10 +122,19 @@ public final class JsonValues {
         return true;
     }
 
-    /// Adding 0.0 makes -0.0 equal to 0.0.
+    private static BigDecimal decimal(Number number) {
+        return number instanceof Double real
+                ? new BigDecimal(real)
+                : new BigDecimal(number.toString());
+    }
+
+    /// As in the filters of Redis, a double rounds an integer. Adding 0.0 makes -0.0 equal to 0.0.
     static int compare(Number one, Number other) {
-        return one instanceof Long left && other instanceof Long right
-                ? Long.compare(left, right)
+        if (one instanceof Long left && other instanceof Long right) {
+            return Long.compare(left, right);
+        }
+        return JsonNumbers.isInteger(one) && JsonNumbers.isInteger(other)
+                ? decimal(one).compareTo(decimal(other))
                 : Double.compare(one.doubleValue() + 0.0, other.doubleValue() + 0.0);
     }
 }

@@ -88,7 +88,7 @@ public record PathOperation(Verb verb, List<Bytes> words) implements JsonOperati
             case DELETE -> editor -> editor.delete() >= 0;
             case CLEAR -> editor -> editor.clear() >= 0;
             case INCREMENT, MULTIPLY -> {
-                var operand = value(1, Kind::isNumber, "a number").value().number();
+                var operand = value(1, Kind::isNumber, "a number").value().exactNumber();
                 var arithmetic = verb == Verb.INCREMENT ? Arithmetic.ADD : Arithmetic.MULTIPLY;
                 yield editor -> any(editor.calculate(arithmetic, operand));
             }

@@ -7,6 +7,7 @@ import io.minidote.crdt.json.path.Selector.Condition;
 import io.minidote.crdt.json.path.Selector.Literal;
 import io.minidote.crdt.json.path.Selector.Relation;
 import io.minidote.crdt.json.path.Selector.Term;
+import io.minidote.json.JsonNumbers;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -260,7 +261,7 @@ final class PathParser {
         var integer = number.integer();
         return integer.isPresent()
                 ? (Object) integer.getAsLong()
-                : (Object) Double.valueOf(number.text());
+                : JsonNumbers.exact(Double.parseDouble(number.text()), () -> number);
     }
 
     private boolean isNumber() {

@@ -92,6 +92,7 @@ final class Search {
         if (match != null) {
             budget.spend(PER_MATCH);
             found.add(match);
+            budget.hold(found.size());
         }
     }
 
@@ -149,6 +150,7 @@ final class Search {
         var cursor = parent.value().children();
         for (var i = 0; i < end && cursor.next(); i++) {
             var value = cursor.value();
+            budget.visit();
             lookUp(value);
             visit.accept(
                     new Match(
@@ -196,7 +198,7 @@ final class Search {
         return switch (value.kind()) {
             case NULL -> Literal.NULL;
             case BOOLEAN -> value.isTrue();
-            case INTEGER, NUMBER -> value.number();
+            case INTEGER, NUMBER -> value.exactNumber();
             case STRING -> value.string();
             case ARRAY, OBJECT -> value;
         };

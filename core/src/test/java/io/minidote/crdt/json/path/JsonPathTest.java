@@ -7,6 +7,7 @@ import io.minidote.base.Bytes;
 import io.minidote.json.JsonText;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -207,5 +208,35 @@ class JsonPathTest {
                             + counts.get(random.nextInt(counts.size()));
             default -> List.of("^" + atom, atom + "$", "\\b" + atom).get(random.nextInt(3));
         };
+    }
+
+    @Test
+    void aPathVisitsUpToFiveMillionValues() {
+        var million = JsonText.of("[" + "7,".repeat(999_999) + "7]").value();
+        for (var path : List.of("$[*]", "$[?(@ > 1 && @ < 9)]")) {
+            assertThat(JsonPath.parse(Bytes.of(path)).select(million, new Budget()).size())
+                    .isEqualTo(1_000_000);
+        }
+        assertRefused("[" + "7,".repeat(5_000_000) + "7]", "$..x", "more than 5000000 values");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "9223372036854775808, 9223372036854775809",
+        "9223372036854775808, 9223372036854775807",
+        "18446744073709551615, 18446744073709551616",
+        "9007199254740993, 9007199254740992.0"
+    })
+    void theTestOfAPatchTellsNeighbouringIntegersApart(String stored, String other) {
+        Consumer<String> test =
+                value ->
+                        JsonPatch.parse(
+                                        JsonText.of(
+                                                        "[{\"op\":\"test\",\"path\":\"/0\",\"value\":%s}]"
+                                                                .formatted(value))
+                                                .value())
+                                .applyTo(new Trial(JsonText.of("[" + stored + "]").value()), 0);
+        test.accept(stored);
+        assertThatThrownBy(() -> test.accept(other)).hasMessageContaining("the test fails");
     }
 }

@@ -91,9 +91,11 @@ public final class CommandTable {
 
     /// The same as lines of INFO.
     public String moduleLines() {
-        var line = "module:name=%s,ver=%s,api=1,filters=0,usedby=[],using=[],options=[]\r\n";
+
         return modules.stream()
-                .map(module -> line.formatted(module.name(), module.version()))
+                .map(module ->
+                        "module:name=%s,ver=%s,api=1,filters=0,usedby=[],using=[],options=[]\r\n"
+                                .formatted(module.name(), module.version()))
                 .collect(Collectors.joining());
     }
 

@@ -39,7 +39,7 @@ public final class JsonKeys extends RedisType<JsonDocument, JsonOperation, JsonE
             case JsonEffect.Insert _ -> "json.arrinsert";
             case JsonEffect.Edited(_, _, JsonEdit.Append _) -> "json.strappend";
             case JsonEffect.Edited(_, _, JsonEdit.Switch _) -> "json.toggle";
-            case JsonEffect.Edited(_, _, JsonEdit.Calculate(var arithmetic, _)) ->
+            case JsonEffect.Edited(_, _, JsonEdit.Calculate(var arithmetic, _, _)) ->
                     switch (arithmetic) {
                         case ADD -> "json.numincrby";
                         case MULTIPLY -> "json.nummultby";

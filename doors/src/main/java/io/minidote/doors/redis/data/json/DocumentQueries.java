@@ -163,7 +163,7 @@ final class DocumentQueries {
         if (root == null) {
             return path.isLegacy() ? query.missing().legacyKey() : query.missing().key();
         }
-        var budget = new Budget();
+        var budget = JsonRequests.budget();
         var matches = path.select(root, budget);
         if (path.isLegacy() && matches.isEmpty()) {
             return query.missing().match();
@@ -224,7 +224,7 @@ final class DocumentQueries {
         return switch (value.kind()) {
             case NULL -> Answer.NIL;
             case BOOLEAN -> new Answer.Status(Boolean.toString(value.isTrue()));
-            case INTEGER, NUMBER -> JsonRequests.number(value.number());
+            case INTEGER, NUMBER -> JsonRequests.number(value.exactNumber());
             case STRING -> new Answer.Bulk(value.string());
             case ARRAY, OBJECT -> {
                 var isObject = value.kind() == Kind.OBJECT;

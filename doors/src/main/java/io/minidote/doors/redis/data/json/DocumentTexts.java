@@ -63,7 +63,7 @@ final class DocumentTexts {
                     request,
                     document ->
                             document.exists()
-                                    ? reply(text(document, path, new Budget()))
+                                    ? reply(text(document, path, JsonRequests.budget()))
                                     : Answer.NIL);
         }
         var paths = new LinkedHashMap<Bytes, JsonPath>();
@@ -95,7 +95,9 @@ final class DocumentTexts {
                     var first =
                             paths.isEmpty() ? JsonPath.LEGACY_ROOT : paths.firstEntry().getValue();
                     var text =
-                            isSeveral ? byPath(root, paths) : text(document, first, new Budget());
+                            isSeveral
+                                    ? byPath(root, paths)
+                                    : text(document, first, JsonRequests.budget());
                     return reply(text == null ? null : print(printer, text));
                 });
     }
@@ -113,7 +115,7 @@ final class DocumentTexts {
 
     private static Answer getAll(ReadContext context, Request request) {
         var path = JsonPath.parse(request.word(request.size() - 1));
-        var budget = new Budget();
+        var budget = JsonRequests.budget();
         var replies = new ArrayList<Answer>();
         var length = 0L;
         for (var i = 1; i < request.size() - 1; i++) {
@@ -150,7 +152,7 @@ final class DocumentTexts {
     /// a legacy path has no match.
     private static @Nullable Bytes byPath(JsonValue root, SequencedMap<Bytes, JsonPath> paths) {
         var isLegacy = paths.values().stream().allMatch(JsonPath::isLegacy);
-        var budget = new Budget();
+        var budget = JsonRequests.budget();
         var found = new LinkedHashMap<Bytes, List<Match>>();
         var length = 2L;
         for (var path : paths.values()) {

@@ -1,8 +1,10 @@
 package io.minidote.doors.redis.data.json;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.json.path.Budget;
 import io.minidote.crdt.json.path.DocumentError;
 import io.minidote.crdt.json.path.JsonPath;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Fact;
@@ -11,6 +13,7 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.data.ReadWork;
 import io.minidote.doors.redis.protocol.Answer;
+import java.math.BigInteger;
 
 /// The arguments, errors and facts that the commands on documents share.
 final class JsonRequests {
@@ -70,6 +73,10 @@ final class JsonRequests {
         };
     }
 
+    static Budget budget() {
+        return new Budget(FreeHeap::require);
+    }
+
     /// The path in a word; the legacy root if the request is shorter.
     static JsonPath path(Request request, int word) {
         return word < request.size() ? JsonPath.parse(request.word(word)) : JsonPath.LEGACY_ROOT;
@@ -97,6 +104,9 @@ final class JsonRequests {
     }
 
     static Answer number(Number number) {
+        if (number instanceof BigInteger great) {
+            return new Answer.BigNumber(great);
+        }
         return number instanceof Long whole
                 ? Answer.number(whole)
                 : new Answer.Real(number.doubleValue());
