@@ -65,6 +65,37 @@ class DocumentFollowerTest extends OneDoor {
                 catchUp(me, commands, copy);
                 assertThat(in.position() - before).isLessThan(400);
             }
+            me.ask("JSON.SET", "d", "$.s", '"' + "x".repeat(9_000) + '"');
+            for (var values : List.of(1_000_000, 2)) {
+                var count = values == 2 ? 5_000 : 100_000;
+                me.ask(
+                        "JSON.SET",
+                        "d",
+                        "$.q",
+                        random.ints(count, 0, values).boxed().toList().toString());
+                catchUp(me, commands, copy);
+                for (var write :
+                        List.of(
+                                "JSON.ARRAPPEND d $.q #; JSON.ARRPOP d $.q 0",
+                                "JSON.ARRINSERT d $.q 0 #; JSON.ARRPOP d $.q",
+                                "JSON.ARRTRIM d $.q ### 4000; JSON.ARRAPPEND d $.q #",
+                                "JSON.ARRPOP d $.q ##; JSON.SET d $.q[###] #; JSON.ARRINSERT d $.q 2### #",
+                                "JSON.DEL d $.o.m200; JSON.SET d $.o.m200 #",
+                                "JSON.STRAPPEND d $.s \"é\\n\"")) {
+                    var before = in.position();
+                    write(me, write, random);
+                    catchUp(me, commands, copy);
+                    assertThat(in.position() - before).as(write).isLessThan(600);
+                }
+            }
+            for (var i = 0; i < 30; i++) {
+                write(
+                        me,
+                        "JSON.ARRPOP d $.q ##; JSON.ARRINSERT d $.q ## 0 1; ".repeat(i)
+                                + "JSON.ARRTRIM d $.q # -#",
+                        random);
+                catchUp(me, commands, copy);
+            }
             for (var write :
                     List.of(
                             "JSON.DEL d $.o.m300; JSON.SET d $.o.m300 1",

@@ -3,23 +3,30 @@ package io.minidote.doors.redis.types;
 import io.minidote.base.Bytes;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonValue;
-import io.minidote.json.JsonValue.Kind;
+import io.minidote.json.TextValue;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 
 /// The commands that turn a JSON document into a later one, found by comparing the two. A small
-/// value is replaced as a whole. So is a container with many changes.
+/// value is replaced as a whole. So is one that is shorter than the commands for its changes.
 final class JsonDifference {
 
     private static final int SMALL = 512;
 
-    /// The most commands for the children of one container.
-    private static final int MOST = 64;
+    /// The bytes of a command without its values, as an estimate.
+    private static final int COMMAND_BYTES = 64;
+
+    /// The same for the frame of one value.
+    private static final int WORD_BYTES = 8;
 
     /// @param values the arguments after the path
     private record Command(String name, JsonPlace place, List<Object> values) {}
 
     private final List<Command> commands = new ArrayList<>();
+
+    /// The estimated length of the commands.
+    private long bytes;
 
     private JsonDifference() {}
 
@@ -42,13 +49,19 @@ final class JsonDifference {
             return;
         }
         var before = commands.size();
+        var start = bytes;
+        var most = start + value.length();
         var isDone =
                 value.length() > SMALL
                         && old.kind() == value.kind()
-                        && (value.kind() == Kind.OBJECT
-                                ? members(place, old, value)
-                                : value.kind() == Kind.ARRAY && elements(place, old, value));
-        if (!isDone) {
+                        && switch (value.kind()) {
+                            case OBJECT -> members(place, old, value, most);
+                            case ARRAY -> elements(place, old, value, most);
+                            case STRING -> suffix(place, old.text(), value.text());
+                            default -> false;
+                        };
+        if (!isDone || bytes > most) {
+            bytes = start;
             commands.subList(before, commands.size()).clear();
             add("JSON.SET", place, value.text());
         }
@@ -56,17 +69,30 @@ final class JsonDifference {
 
     private void add(String name, JsonPlace place, Object... values) {
         commands.add(new Command(name, place, List.of(values)));
+        bytes += COMMAND_BYTES;
+        for (var value : values) {
+            bytes += WORD_BYTES + (value instanceof Bytes text ? text.length() : 0);
+        }
+    }
+
+    /// The JSON.STRAPPEND of Valkey ends a string at a zero.
+    private boolean suffix(JsonPlace place, Bytes old, Bytes text) {
+        var end = old.length() - 1;
+        if (!text.startsWith(old.slice(0, end)) || text.text().contains("\\u0000")) {
+            return false;
+        }
+        add("JSON.STRAPPEND", place, Bytes.of('"' + text.slice(end, text.length()).text()));
+        return true;
     }
 
     /// Removals come last, because Redis deletes a key whose document becomes empty.
-    private boolean members(JsonPlace place, JsonValue old, JsonValue value) {
-        var most = commands.size() + MOST;
-        var removed = new ArrayList<Bytes>();
+    private boolean members(JsonPlace place, JsonValue old, JsonValue value, long most) {
+        var removed = new LinkedHashSet<Bytes>();
         var earlier = old.children();
         var hasEarlier = earlier.next();
         for (var each = value.children(); each.next(); ) {
             var name = each.name();
-            while (hasEarlier && !earlier.name().equals(name) && removed.size() <= MOST) {
+            while (hasEarlier && !earlier.name().equals(name)) {
                 removed.add(earlier.name());
                 hasEarlier = earlier.next();
             }
@@ -75,20 +101,20 @@ final class JsonDifference {
                 compare(place.member(name), earlier.value(), each.value());
                 hasEarlier = earlier.next();
             } else {
+                if (removed.remove(name)) {
+                    add("JSON.DEL", place.member(name)); // it has moved behind other members
+                }
                 add("JSON.SET", place.member(name), each.value().text());
             }
-            if (commands.size() + removed.size() > most
+            if (bytes + (long) COMMAND_BYTES * removed.size() > most
                     || commands.size() > before && !isPlain(name)) {
                 return false;
             }
         }
-        for (; hasEarlier && removed.size() <= MOST; hasEarlier = earlier.next()) {
+        for (; hasEarlier; hasEarlier = earlier.next()) {
             removed.add(earlier.name());
         }
-        // A name that is still there has moved, and only a replacement gives the new order.
-        if (removed.size() > MOST
-                || removed.stream()
-                        .anyMatch(name -> !isPlain(name) || value.member(name) != null)) {
+        if (!removed.stream().allMatch(JsonDifference::isPlain)) {
             return false;
         }
         removed.forEach(name -> add("JSON.DEL", place.member(name)));
@@ -106,45 +132,48 @@ final class JsonDifference {
         return name.length() > 0;
     }
 
-    private boolean elements(JsonPlace place, JsonValue old, JsonValue value) {
-        var before = list(old);
-        var after = list(value);
-        var most = commands.size() + MOST;
-        var first = 0;
-        while (first < Math.min(before.size(), after.size())
-                && isSame(before.get(first), after.get(first))) {
-            first++;
-        }
-        var shared = first;
-        while (shared < Math.min(before.size(), after.size())
-                && isSame(before.getLast(), after.getLast())) {
-            before.removeLast();
-            after.removeLast();
-        }
-        for (; shared < Math.min(before.size(), after.size()); shared++) {
-            compare(place.element(shared), before.get(shared), after.get(shared));
-            if (commands.size() > most) {
+    /// Works from the first element to the last, so each command has an index of the new array.
+    private boolean elements(JsonPlace place, JsonValue old, JsonValue value, long most) {
+        var before = texts(old);
+        var after = texts(value);
+        for (var stretch : Alignment.differences(before, after)) {
+            var from = stretch.oldFrom();
+            var at = stretch.from();
+            var surplus = (stretch.oldTo() - from) - (stretch.to() - at);
+            if (at == 0 && surplus > 1) {
+                add("JSON.ARRTRIM", place, surplus, before.size());
+                from += surplus;
+            }
+            for (; from < stretch.oldTo() && at < stretch.to() && bytes <= most; from++, at++) {
+                compare(
+                        place.element(at),
+                        new TextValue(before.get(from)),
+                        new TextValue(after.get(at)));
+            }
+            var isLast = stretch.oldTo() == before.size();
+            if (isLast && stretch.oldTo() - from > 1) {
+                add("JSON.ARRTRIM", place, 0, at - 1);
+                from = stretch.oldTo();
+            }
+            for (; from < stretch.oldTo() && bytes <= most; from++) {
+                add("JSON.ARRPOP", place, at);
+            }
+            if (bytes > most) {
                 return false;
             }
-        }
-        if (before.size() - shared > MOST) {
-            return false;
-        }
-        for (var i = shared; i < before.size(); i++) {
-            add("JSON.ARRPOP", place, shared);
-        }
-        var words = new ArrayList<Object>(shared == old.size() ? List.of() : List.of(shared));
-        after.subList(shared, after.size()).forEach(element -> words.add(element.text()));
-        if (after.size() > shared) {
-            add(shared == old.size() ? "JSON.ARRAPPEND" : "JSON.ARRINSERT", place, words.toArray());
+            if (at < stretch.to()) {
+                var words = new ArrayList<Object>(isLast ? List.of() : List.of(at));
+                words.addAll(after.subList(at, stretch.to()));
+                add(isLast ? "JSON.ARRAPPEND" : "JSON.ARRINSERT", place, words.toArray());
+            }
         }
         return true;
     }
 
-    private static List<JsonValue> list(JsonValue array) {
-        var elements = new ArrayList<JsonValue>();
+    private static List<Bytes> texts(JsonValue array) {
+        var elements = new ArrayList<Bytes>();
         for (var each = array.children(); each.next(); ) {
-            elements.add(each.value());
+            elements.add(each.value().text());
         }
         return elements;
     }
