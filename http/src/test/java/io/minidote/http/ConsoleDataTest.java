@@ -95,6 +95,27 @@ class ConsoleDataTest {
     }
 
     @Test
+    void savingAnElementNeverChangesItsNeighbour() {
+        var document = web.node(0).json("documents", "moving");
+        document.set("$", "{\"a/~\":[5,5,7]}");
+        show("documents/moving");
+        browser.awaitTexts(".tree .scalar", "5", "5", "7");
+        browser.click(".tree ul ul li:nth-child(2) .edit");
+        browser.fill(AREA, "6");
+        document.insert("$.*", 0, "9");
+        browser.awaitTexts(".tree .scalar", "9", "5", "5", "7");
+        browser.click(SAVE);
+        browser.awaitPart("#toast", "Not saved: the array has changed");
+        assertThat(document.value()).hasValue("{\"a/~\":[9,5,5,7]}");
+
+        document.delete("$.*[0]");
+        document.append("$.*", "8");
+        browser.awaitTexts(".tree .scalar", "5", "5", "7", "8");
+        save();
+        assertThat(document.value()).hasValue("{\"a/~\":[5,6,7,8]}");
+    }
+
+    @Test
     void savingKeepsEveryByte() {
         for (var hex :
                 List.of("800495", "610d0a62", "610d620a0d0a", "0a610a", "efbbbf005c6e", "")) {

@@ -23,7 +23,7 @@ function parse(source) {
       for (let word = next(); word !== '}' && word !== ']'; word = next()) {
         if (word === ',') continue;
         const name = first === '{' ? JSON.parse(word) : node.children.length;
-        node.children.push(Object.assign(read(first === '{' ? next() && next() : word), { name }));
+        node.children.push(Object.assign(read(first === '{' ? next() && next() : word), { name, parent: node }));
       }
     }
     return Object.assign(node, { to: token.lastIndex });
@@ -59,7 +59,7 @@ export const newDocument = () => ({ fields: jsonField('{"name": "Ann"}', ''), op
 // The shown document, the paths whose state the user has toggled, and the value that is edited.
 let view = {};
 
-// `act` applies an operation, and `render` shows the page again.
+// `act` applies an operation or a patch, and `render` shows the page again.
 export function documentEditor(tree, act, render) {
   if (view.address !== location.hash) view = { address: location.hash, toggled: new Set() };
   return h('ul', { class: 'tree' }, line(tree, '$', 0, { act, render }));
@@ -67,6 +67,26 @@ export function documentEditor(tree, act, render) {
 
 const pathTo = (parent, name) => `${parent}[${typeof name === 'number' ? name : `"${name.replace(/["\\]/g, '\\$&')}"`}]`;
 const kind = first => ({ '"': 'string', t: 'word', f: 'word', n: 'word' })[first[0]] ?? 'number';
+
+const pointer = nodes => nodes.map(({ name }) => `/${String(name).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
+
+// An index names the same element only while the elements up to it stay as they are. So the patch
+// for a value in an array begins with tests of these, in the outermost array.
+function placeOf(node, level) {
+  const way = [];
+  for (let each = node; way.length < level; each = each.parent) way.unshift(each);
+  const at = way.findIndex(each => typeof each.name === 'number');
+  const leading = at < 0 ? [] : way[at].parent.children.slice(0, way[at].name + 1);
+  return { target: pointer(way), tests: leading.map(each => ({ op: 'test', path: pointer([...way.slice(0, at), each]), value: new RawJson(textOf(each)) })) };
+}
+
+function save({ path, target, tests }, value, act) {
+  if (tests.length === 0) return act({ set: [path, value] });
+  return act({ patch: [...tests, { op: 'replace', path: target, value }] }).catch(failed => {
+    throw /the test fails|leads to no value/.test(failed.message)
+      ? new Error('Not saved: the array has changed since you began to edit. Cancel, and edit the element again.') : failed;
+  });
+}
 
 function line(node, path, level, page) {
   const change = step => () => {
@@ -85,7 +105,7 @@ function line(node, path, level, page) {
         { class: 'plain fold', 'aria-expanded': String(isOpen), 'aria-label': `Content of ${path}` }) : h('span', { class: 'fold' }),
       h('span', { class: 'name quiet' }, name),
       h('span', { class: children ? 'quiet' : `scalar ${kind(first)}` }, size ?? (first.length > LONG ? `${first.slice(0, LONG)}…` : first)),
-      !isEdited && button('Edit', change(() => { view.edited = { path, text: textOf(node) }; }), { class: 'plain edit', 'aria-label': `Edit ${path}` })),
+      !isEdited && button('Edit', change(() => { view.edited = { path, text: textOf(node), ...placeOf(node, level) }; }), { class: 'plain edit', 'aria-label': `Edit ${path}` })),
     isEdited && editing(node, path, page),
     isOpen && h('ul', {}, children.slice(0, SHOWN).map(each => line(each, pathTo(path, each.name), level + 1, page)),
       children.length > SHOWN && h('li', { class: 'quiet' }, `${count(children.length - SHOWN)} more are not shown.`)));
@@ -96,7 +116,7 @@ function editing(node, path, { act, render }) {
     view.edited = undefined;
     render();
   };
-  return form({ class: 'entry', 'data-key': 'editing' }, ({ json }) => act({ set: [path, checked(json)] }).then(close),
+  return form({ class: 'entry', 'data-key': 'editing' }, ({ json }) => save(view.edited, checked(json), act).then(close),
     jsonField(`Value of ${path}`, view.edited.text),
     h('button', { class: 'main' }, 'Save'),
     button('Cancel', close),

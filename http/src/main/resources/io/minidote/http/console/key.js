@@ -37,7 +37,8 @@ export function keyView({ bucket, types, render, reload }, key) {
   const { content } = open;
   const objects = content.value?.objects;
   const apply = type => async operation => {
-    await update([{ ...name, type, do: operation }]);
+    await (operation.patch ? ask(path('/v1/documents/{bucket}/{key}', name), { method: 'PATCH', body: operation.patch })
+      : update([{ ...name, type, do: operation }]));
     await content.read();
     if (operation.assign || type === 'json') toast('Saved.');
     if (content.value.objects.length !== objects.length) reload();

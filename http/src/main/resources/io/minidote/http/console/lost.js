@@ -36,4 +36,4 @@ const line = write => h('tr', {},
   h('td', {}, write.lost_to.split('#')[0]),
   h('td', {}, time(write.lost_to_written)));
 
-const time = instant => (instant ? new Date(instant).toLocaleTimeString() : 'not known');
+const time = instant => (Date.parse(instant) ? new Date(instant).toLocaleTimeString() : 'not known');
