@@ -12,6 +12,7 @@ enum Feature {
     STRONG_KEYS(45, Count.STRONG_DECIDED),
     MANY_SESSIONS(35, Count.UPDATED),
     DOCUMENTS(40, "no item is lost"),
+    DOCUMENT_CONFLICTS(25, "no update vanishes"),
     EXPIRY(40, "lives end with their values"),
     EVICTION(30, Count.EVICTED),
     MEMORY_LIMIT(30, Count.OUT_OF_MEMORY),

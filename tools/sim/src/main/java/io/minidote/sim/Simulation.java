@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// A cluster in one thread, from one seed.
 ///
@@ -71,7 +72,12 @@ public final class Simulation {
                 new Workload(
                         chance.split(),
                         new DriftingClock(run.agenda, 0, Duration.ZERO),
-                        run.has(Feature.DOCUMENTS));
+                        run.has(Feature.DOCUMENTS),
+                        run.has(Feature.DOCUMENT_CONFLICTS)
+                                ? new BoardChanges(
+                                                Feature.DOCUMENT_CONFLICTS.chance(options.seed()))
+                                        ::before
+                                : UnaryOperator.identity());
         var clients = chance.between(options.replicas(), 2L * options.replicas());
         for (var client = 1; client <= clients; client++) {
             sessions.add(new Session(client, nodes, workload, run, chance.split()));

@@ -20,6 +20,7 @@ import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /// The requests of clients: any operation of any type in the catalogue on a few keys, so that
@@ -56,13 +57,19 @@ final class Workload {
     private final DriftingClock clock;
     private final List<Mark> recent = new ArrayList<>();
     private final boolean hasDocuments;
+    private final UnaryOperator<Intent> withBoard;
     private int items;
     private int marks;
     private int contested;
     private int turns;
 
     /// @param clock a clock that belongs to no node
-    Workload(Chance chance, DriftingClock clock, boolean hasDocuments) {
+    Workload(
+            Chance chance,
+            DriftingClock clock,
+            boolean hasDocuments,
+            UnaryOperator<Intent> withBoard) {
+        this.withBoard = withBoard;
         this.hasDocuments = hasDocuments;
         this.chance = chance;
         this.clock = clock;
@@ -91,7 +98,7 @@ final class Workload {
 
     /// A transaction with a few changes that leaves these marks, and sometimes publishes a message.
     Intent intent(List<Mark> marks) {
-        var changes = changes(marks);
+        var changes = withBoard.apply(changes(marks));
         return marks.isEmpty() || chance.percent(60) ? changes : telling(marks, changes);
     }
 

@@ -25,11 +25,14 @@ import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.Cart;
 import io.minidote.sim.checker.Contested;
 import io.minidote.sim.checker.Stock;
+import io.minidote.state.LostWrite;
 import io.minidote.state.View;
 import java.lang.reflect.Proxy;
 import java.time.Instant;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -145,29 +148,51 @@ class BrokenValuesTest {
         checker("each loss listed once")
                 .from(8)
                 .notices(
-                        breaking(real ->
-                                new Broken(real) {
-                                    @Override
-                                    List<Action> actions(List<Action> actions) {
-                                        return actions.stream().map(this::listingTwice).toList();
-                                    }
-
-                                    private Action listingTwice(Action action) {
-                                        return action
-                                                        instanceof
-                                                        Action.Reply(
-                                                                var to,
-                                                                Response.Inspected(var status))
-                                                ? new Action.Reply(
-                                                        to, new Response.Inspected(twice(status)))
-                                                : action;
-                                    }
-                                }));
+                        listing(lost ->
+                                lost.stream()
+                                        .flatMap(write -> Collections.nCopies(2, write).stream())
+                                        .toList()));
     }
 
-    private static Status twice(Status status) {
-        var twice = new ArrayList<>(status.lost().latest());
-        twice.addAll(status.lost().latest());
+    /// It lists hidden assignments, but no hidden edits and inserts.
+    @Test
+    void anUpdateOfADocumentVanishes() {
+        checker("no update vanishes")
+                .in(index ->
+                        SimulationOptions.of(
+                                LongStream.iterate(SimulationOptions.DRAWN_FROM, seed -> seed + 1)
+                                        .filter(Feature.DOCUMENT_CONFLICTS::isDrawnBy)
+                                        .skip(index)
+                                        .findFirst()
+                                        .orElseThrow()))
+                .notices(
+                        listing(lost ->
+                                lost.stream()
+                                        .filter(write -> write.written().isPresent())
+                                        .toList()));
+    }
+
+    private static Subject.Maker listing(UnaryOperator<List<LostWrite>> fault) {
+        return breaking(real ->
+                new Broken(real) {
+                    @Override
+                    List<Action> actions(List<Action> actions) {
+                        return actions.stream().map(this::changed).toList();
+                    }
+
+                    private Action changed(Action action) {
+                        if (action
+                                instanceof Action.Reply(var to, Response.Inspected(var status))) {
+                            var listed = fault.apply(status.lost().latest());
+                            return new Action.Reply(
+                                    to, new Response.Inspected(with(status, listed)));
+                        }
+                        return action;
+                    }
+                });
+    }
+
+    private static Status with(Status status, List<LostWrite> listed) {
         return new Status(
                 status.self(),
                 status.cluster(),
@@ -197,7 +222,7 @@ class BrokenValuesTest {
                 status.memory(),
                 status.states(),
                 status.comparison(),
-                new Status.Lost(status.lost().count(), twice),
+                new Status.Lost(status.lost().count(), listed),
                 status.copies(),
                 status.strong());
     }

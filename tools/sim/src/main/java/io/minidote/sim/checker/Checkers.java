@@ -45,6 +45,7 @@ public final class Checkers {
                 new WithinTheLimit(),
                 new DeletionsWin(),
                 new NoItemIsLost(),
+                new NoUpdateVanishes(),
                 new EachLossListedOnce());
     }
 }
