@@ -65,6 +65,28 @@ class ImportComparisonTest extends ImportFixture {
         assertThat(switchOver(source, node).out()).contains(": 0 differed");
     }
 
+    /// No server here has a JSON module. Renamed commands stand for one whose results no replay
+    /// has.
+    @Test
+    void aDocumentIsFetchedAfterACommandOfAnotherDialect() throws IOException {
+        var source =
+                source(
+                        Program.VALKEY,
+                        "--rename-command",
+                        "RPUSH",
+                        "JSON.CLEAR",
+                        "--rename-command",
+                        "LPUSH",
+                        "JSON.TOGGLE");
+        var _ = follow(source);
+        source.repeat(
+                50,
+                "MULTI; JSON.CLEAR k# $.on; JSON.TOGGLE k# $.on; EXEC; JSON.TOGGLE other# $..on");
+        var expected = source.contents();
+        succeeds(switchOver(source, node, "--sample", 0));
+        assertThat(node.contents()).isEqualTo(expected);
+    }
+
     @Test
     void redis6IsFollowedWithItsScripts() throws IOException {
         var source = source(Program.REDIS_6, "--lua-replicate-commands", "no");

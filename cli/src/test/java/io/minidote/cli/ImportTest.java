@@ -95,27 +95,72 @@ class ImportTest extends ImportFixture {
         var file = folder.resolve("documents.rdb");
         succeeds(Said.by("export", "--at", "" + node.port(), file.toString()));
         assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).contains(text);
-        var commands = new StringBuilder();
-        for (var command :
-                List.of(
-                        "JSON.SET e . {\"n\":1}",
-                        "JSON.DEL e $.n",
-                        "JSON.SET e $ {\"n\":2,\"l\":[]} NX",
-                        "JSON.NUMINCRBY e $.n 0.5",
-                        "JSON.ARRAPPEND e .l 1 2",
-                        "JSON.MSET e $.x true f $ null")) {
-            var words = command.split(" ", -1);
-            commands.append("*%d\r\n".formatted(words.length));
-            for (var word : words) {
-                commands.append("$%d\r\n%s\r\n".formatted(word.length(), word));
-            }
-        }
-        Files.writeString(file, commands, StandardOpenOption.APPEND);
+        append(
+                file,
+                "JSON.SET e . {\"n\":1}",
+                "JSON.DEL e $.n",
+                "JSON.SET e $ {\"n\":2,\"l\":[]} NX",
+                "JSON.NUMINCRBY e $.n 0.5",
+                "JSON.ARRAPPEND e .l 1 2",
+                "JSON.MSET e $.x true f $ null");
         succeeds(node.imports("--flush", file));
         assertThat(node.run("JSON.GET d").text()).isEqualTo(text);
         assertThat(node.run("PEXPIRETIME d").number()).isEqualTo(4_102_444_800_000L);
         assertThat(node.run("JSON.MGET e f .").texts())
                 .containsExactly("{\"n\":2.5,\"l\":[1,2],\"x\":true}", "null");
+    }
+
+    private static void append(Path file, String... commands) throws IOException {
+        var text = new StringBuilder();
+        for (var command : commands) {
+            var words = command.split(" ", -1);
+            text.append("*%d\r\n".formatted(words.length));
+            for (var word : words) {
+                text.append("$%d\r\n%s\r\n".formatted(word.length(), word));
+            }
+        }
+        Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    }
+
+    @Test
+    void documentsInAFileOfValkeyHaveItsResultsOrAreNamed() throws IOException {
+        var file = Files.copy(save(source(Program.VALKEY)), folder.resolve("valkey.aof"));
+        append(
+                file,
+                "JSON.SET k $ [true,\"s\",1.5,1.5,2,9223372036854775807,[1,2,3],[1,2,3],1]",
+                "JSON.CLEAR k $[0]",
+                "json.clear k [1]",
+                "JSON.CLEAR k $[2]",
+                "JSON.NUMINCRBY k $[3] 1.5",
+                "JSON.NUMMULTBY k $[4] 1.5",
+                "JSON.NUMINCRBY k $[5] 1",
+                "JSON.ARRTRIM k $[6] -2 1",
+                "JSON.ARRTRIM k $[7] 0 -1",
+                "JSON.NUMINCRBY k $[-1] 1");
+        succeeds(node.imports("--flush", file));
+        assertThat(node.run("JSON.GET k").text())
+                .isEqualTo("[false,\"\",0.0,3,3,9.223372036854776e18,[1,2],[],2]");
+
+        append(
+                file,
+                "JSON.MSET wild $ [{\"a\":1},{}] unequal $ [{}]",
+                "JSON.SET wild $[*].a 2",
+                "JSON.DEL unequal $[?(@.a!=1)]");
+        fails(
+                node.imports("--flush", file),
+                ExitCode.FAILED,
+                "'wild' in database 0: it may differ",
+                "'unequal' in database 0: it may differ");
+
+        var nameless = folder.resolve("nameless.aof");
+        append(nameless, "JSON.SET k $ [true,1]", "JSON.NUMINCRBY k $[1] 1", "JSON.CLEAR k $[1]");
+        succeeds(node.imports("--flush", nameless));
+        append(nameless, "JSON.CLEAR k $[0]");
+        fails(
+                node.imports("--flush", nameless),
+                ExitCode.FAILED,
+                "JSON.CLEAR 'k' in database 0",
+                "does not name its server");
     }
 
     /// Redis 5 has the format of 6.2, and Valkey 7 and 8 have that of Redis 7.2.

@@ -221,4 +221,16 @@ class JsonCommandsTest extends OneDoor {
         assertThat(a.ask("INFO", "modules").split("module:name=", -1))
                 .hasSameSizeAs(a.ask("MODULE", "LIST").split("\"name\"", -1));
     }
+
+    @Test
+    void integersUpToTwoToThe64AreExact() throws IOException {
+        check(a, "JSON.SET k $ [9223372036854775808,9223372036854775808,1]", "+OK");
+        check(a, "JSON.NUMINCRBY k $[1] 1", "[9223372036854775809]");
+        check(b, "JSON.ARRINDEX k . 9223372036854775809", ":1");
+        check(b, "JSON.GET k $[?(@>9223372036854775808)]", "[9223372036854775809]");
+        check(a, "JSON.NUMMULTBY k $[2] 18446744073709551615", "[18446744073709551615]");
+        check(a, "JSON.NUMINCRBY k $[2] 1", "-ERR numeric overflow");
+        check(a, "JSON.NUMINCRBY k $[0] -1", "[9223372036854775807]");
+        check(b, "JSON.GET k", "[9223372036854775807,9223372036854775809,18446744073709551615]");
+    }
 }

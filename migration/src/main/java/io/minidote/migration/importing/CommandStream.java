@@ -2,6 +2,7 @@ package io.minidote.migration.importing;
 
 import io.minidote.client.RespConnection;
 import io.minidote.doors.redis.ingest.ItemCodec;
+import io.minidote.doors.redis.ingest.JsonDialect;
 import io.minidote.doors.redis.rdb.CommandReader;
 import io.minidote.doors.redis.rdb.Item;
 import java.io.IOException;
@@ -33,6 +34,7 @@ final class CommandStream {
     private final Loader loader;
     private final Comparison comparison;
     private final boolean mirrors;
+    private final JsonDialect dialect;
     private final CommandReader commands;
 
     /// The offset of the source minus the position in the link's input.
@@ -61,7 +63,9 @@ final class CommandStream {
             Loader loader,
             Comparison comparison,
             Position position,
-            boolean mirrors) {
+            boolean mirrors,
+            JsonDialect dialect) {
+        this.dialect = dialect;
         this.source = source;
         this.link = link;
         this.loader = loader;
@@ -143,12 +147,12 @@ final class CommandStream {
             flush(item, before);
             return;
         }
-        if (item != null && comparison.admits(item)) {
+        if (item != null && comparison.admits(item, dialect)) {
             var weight = loader.weight(item);
             if (openWeight + weight > loader.capacity.transaction() / 2) {
                 passOn(before);
             }
-            open.add(item);
+            open.add(dialect.translated(item));
             openWeight += weight;
         }
         if (!commands.isInTransaction()) {

@@ -5,6 +5,7 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.RespConnection;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Pieces;
+import io.minidote.doors.redis.ingest.JsonDialect;
 import io.minidote.doors.redis.ingest.ValueDigest;
 import io.minidote.doors.redis.rdb.BadInput;
 import io.minidote.doors.redis.rdb.Item;
@@ -110,16 +111,15 @@ final class Comparison implements AutoCloseable {
     /// Takes note of the next command.
     ///
     /// @return false if the shards can't run it, so that its keys are copied in its place
-    boolean admits(Item item) {
+    boolean admits(Item item, JsonDialect dialect) {
         if (!(item instanceof Item.Call)) {
             return true;
         }
-        var isAcrossSlots = load.router.isAcrossSlots(item);
-        doubt(isAcrossSlots ? Doubts.keys(item) : Doubts.uncertain(item));
+        var isWithheld = load.router.isAcrossSlots(item) || mayGoWrong(item, dialect);
+        doubt(isWithheld || !dialect.isCertain(item) ? Doubts.keys(item) : Doubts.uncertain(item));
         if (survey != null || isUnsure()) {
             var connected = Doubts.connected(item);
-            if (connected.stream()
-                    .anyMatch(name -> doubtful.contains(name) || differing.contains(name))) {
+            if (connected.stream().anyMatch(this::isSuspect)) {
                 doubt(connected);
             } else if (survey != null) {
                 survey.repeat(connected);
@@ -128,7 +128,19 @@ final class Comparison implements AutoCloseable {
                 doubtAll();
             }
         }
-        return !isAcrossSlots;
+        return !isWithheld;
+    }
+
+    /// A command on a document that lacks an earlier one may fail, and would count as skipped.
+    private boolean mayGoWrong(Item item, JsonDialect dialect) {
+        return dialect.concerns(item)
+                && !JsonDialect.assignsRoot(item)
+                && (!dialect.isCertain(item)
+                        || isUnsure() && Doubts.keys(item).stream().anyMatch(this::isSuspect));
+    }
+
+    private boolean isSuspect(KeyName name) {
+        return doubtful.contains(name) || differing.contains(name);
     }
 
     private void doubt(List<KeyName> keys) {

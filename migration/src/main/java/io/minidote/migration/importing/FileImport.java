@@ -3,6 +3,7 @@ package io.minidote.migration.importing;
 import static io.minidote.migration.importing.SourceFile.bad;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.ingest.JsonDialect;
 import io.minidote.doors.redis.rdb.BadInput;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RdbFile;
@@ -38,6 +39,9 @@ final class FileImport {
     private final Destination destination;
     private final List<SourceFile> files = new ArrayList<>();
     private boolean hasCommands;
+
+    /// Only a snapshot before the commands names their server.
+    private JsonDialect dialect = JsonDialect.UNKNOWN;
 
     /// The keys and commands that this pass has begun.
     private long count;
@@ -122,6 +126,7 @@ final class FileImport {
     /// @throws EOFException if the last file ends inside a command or transaction
     private String read(Consumer<Item> items) throws IOException {
         count = 0;
+        dialect = JsonDialect.UNKNOWN;
         var checksum = new CRC32C();
         for (var file : files) {
             var bytes =
@@ -156,7 +161,9 @@ final class FileImport {
             return;
         }
         if (in.peek() != '*' && in.peek() != '#') {
-            new RdbFile(in, destination.capacity.sizes()).read(items);
+            var snapshot = new RdbFile(in, destination.capacity.sizes());
+            snapshot.read(items);
+            dialect = snapshot.isOfValkey() ? JsonDialect.VALKEY : JsonDialect.REDIS;
             if (size - in.position() == END_MARK && HexFormat.isHexDigit(in.peek())) {
                 in.skip(END_MARK);
             }
@@ -167,9 +174,20 @@ final class FileImport {
             complete = commands.isInTransaction() ? complete : in.position();
             var item = commands.next();
             if (item != null) {
-                items.accept(item);
+                items.accept(dialect.translated(item));
+                if (!dialect.canReplay(item)) {
+                    Doubts.keys(item).forEach(name -> items.accept(uncertain(name, item)));
+                }
             }
         }
+    }
+
+    private static Item uncertain(KeyName name, Item command) {
+        return Item.skipped(
+                name.database(),
+                name.key(),
+                "it may differ, because Redis and Valkey disagree on such a %s; import an RDB file, or from the running server"
+                        .formatted(Loader.command(command)));
     }
 
     /// The files in the order in which Redis loads them.

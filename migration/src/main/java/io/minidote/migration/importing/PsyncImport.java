@@ -2,6 +2,7 @@ package io.minidote.migration.importing;
 
 import io.minidote.base.Bytes;
 import io.minidote.client.InfoFields;
+import io.minidote.doors.redis.ingest.JsonDialect;
 import io.minidote.doors.redis.rdb.BadInput;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RdbFile;
@@ -32,6 +33,8 @@ final class PsyncImport {
 
     /// It changes with a failover.
     private SourceServer source;
+
+    private JsonDialect dialect = JsonDialect.UNKNOWN;
 
     private final Destination destination;
     private final Progress progress;
@@ -166,7 +169,9 @@ final class PsyncImport {
             loader.commit(position);
             progress.say("imported %s", progress.counts());
         }
-        position = new CommandStream(source, link, loader, comparison, position, mirrors).run();
+        position =
+                new CommandStream(source, link, loader, comparison, position, mirrors, dialect)
+                        .run();
         lostAt = OptionalLong.of(System.nanoTime());
     }
 
@@ -241,7 +246,9 @@ final class PsyncImport {
     private @Nullable Position prepare() throws IOException {
         InfoFields info;
         try (var connection = source.connect()) {
-            info = source.info(connection);
+            var text = source.call(connection, "INFO").text();
+            info = InfoFields.of(text);
+            dialect = JsonDialect.ofServer(text);
         }
         inspect(source, info);
         progress.expect(info.keys());

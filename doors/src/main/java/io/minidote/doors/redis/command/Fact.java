@@ -101,7 +101,10 @@ public interface Fact {
         CLAIM,
         PLACE_OF_GROUP,
         RANDOM_NUMBERS,
-        NEW_DOCUMENT
+        NEW_DOCUMENT,
+        CLEARED_VALUE,
+        SUM,
+        PRODUCT
     }
 
     /// The keys or prefixes beside [Keys] to which a user needs rights.

@@ -17,6 +17,7 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Doubles;
+import io.minidote.json.Arithmetic;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,6 +52,9 @@ final class Replay {
             case PLACE_OF_GROUP -> (writing, request) -> place(writing, request, usual);
             case RANDOM_NUMBERS -> (writing, request) -> script(writing, request, usual);
             case NEW_DOCUMENT -> (writing, request) -> usual.answer(writing, withoutNx(request));
+            case CLEARED_VALUE -> ValkeyScalars.of(null, usual);
+            case SUM -> ValkeyScalars.of(Arithmetic.ADD, usual);
+            case PRODUCT -> ValkeyScalars.of(Arithmetic.MULTIPLY, usual);
             case null -> usual;
         };
     }
@@ -209,7 +213,7 @@ final class Replay {
         return new Key<>(request.bucket(), request.word(word), EntryStream.TYPE);
     }
 
-    private static <S extends Crdt<S, O, E>, O, E> Answer update(
+    static <S extends Crdt<S, O, E>, O, E> Answer update(
             Writing writing, Key<S, O, E> key, List<? extends O> operations) {
         for (var operation : operations) {
             if (writing.update(key, operation) instanceof Prepared.Refused<E>(var why)) {

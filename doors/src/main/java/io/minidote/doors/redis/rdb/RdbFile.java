@@ -40,6 +40,7 @@ public final class RdbFile {
     private long database;
     private long expires = Item.NEVER;
     private long streamDatabase;
+    private boolean isOfValkey;
 
     /// Reads the header.
     public RdbFile(RdbInput in, RdbValue.Sizes sizes) throws IOException {
@@ -113,11 +114,18 @@ public final class RdbFile {
         return streamDatabase;
     }
 
+    /// Whether Valkey has written it. Known after [#read].
+    public boolean isOfValkey() {
+        return isOfValkey;
+    }
+
     private void readNote(Consumer<Item> items) throws IOException {
         var name = in.string(sizes.structure()).text();
         var value = in.string(sizes.structure());
         if (name.equals("repl-stream-db")) {
             streamDatabase = value.integer().orElse(0);
+        } else if (name.equals("valkey-ver")) {
+            isOfValkey = true;
         } else if (name.equals("lua")) {
             items.accept(new Item.Call(0, List.of(Bytes.of("SCRIPT"), Bytes.of("LOAD"), value)));
         }

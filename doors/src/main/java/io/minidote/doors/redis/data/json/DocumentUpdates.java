@@ -8,7 +8,6 @@ import static io.minidote.doors.redis.types.JsonKeys.KIND;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.JsonDocument;
-import io.minidote.crdt.json.path.Budget;
 import io.minidote.crdt.json.path.DocumentEditor;
 import io.minidote.crdt.json.path.DocumentEditor.When;
 import io.minidote.crdt.json.path.DocumentError;
@@ -78,9 +77,14 @@ final class DocumentUpdates {
                             "clear key [path]",
                             "clear",
                             "Empties containers, and sets numbers to 0.",
-                            DocumentUpdates::clear),
-                    calculating("numincrby", "Adds to numbers.", Arithmetic.ADD),
-                    calculating("nummultby", "Multiplies numbers.", Arithmetic.MULTIPLY),
+                            DocumentUpdates::clear,
+                            Fact.Differs.CLEARED_VALUE),
+                    calculating("numincrby", "Adds to numbers.", Arithmetic.ADD, Fact.Differs.SUM),
+                    calculating(
+                            "nummultby",
+                            "Multiplies numbers.",
+                            Arithmetic.MULTIPLY,
+                            Fact.Differs.PRODUCT),
                     calculating("numpowby", "Raises numbers to a power.", Arithmetic.RAISE),
                     adding(
                             "toggle key path",
@@ -135,7 +139,9 @@ final class DocumentUpdates {
     }
 
     private static Command taking(
-            String usage, String event, String summary, Command.Changing action) {
+            String usage, String event, String summary, Command.Changing action, Fact... more) {
+        var facts = new ArrayList<>(List.of(more));
+        facts.add(KeyEvent.named("json." + event));
         return JSON.write(
                 "json." + usage,
                 Manner.TAKES,
@@ -143,15 +149,17 @@ final class DocumentUpdates {
                 summary,
                 REMOVES,
                 changing(ofDocument(action)),
-                KeyEvent.named("json." + event));
+                facts.toArray(Fact[]::new));
     }
 
-    private static Command calculating(String name, String summary, Arithmetic arithmetic) {
+    private static Command calculating(
+            String name, String summary, Arithmetic arithmetic, Fact... more) {
         return adding(
                 name + " key path number",
                 summary,
                 EDITS,
-                (writing, request) -> calculate(writing, request, arithmetic));
+                (writing, request) -> calculate(writing, request, arithmetic),
+                more);
     }
 
     private static Command.Changing changing(Command.Changing action) {
@@ -175,7 +183,7 @@ final class DocumentUpdates {
     }
 
     private static DocumentEditor editor(Writing writing, Request request, JsonPath path) {
-        return new DocumentEditor(open(writing, request, 1), path, new Budget());
+        return new DocumentEditor(open(writing, request, 1), path, JsonRequests.budget());
     }
 
     private static OpenDocument open(Writing writing, Request request, int key) {
@@ -203,7 +211,7 @@ final class DocumentUpdates {
         }
         var paths = new ArrayList<JsonPath>();
         var values = new ArrayList<JsonText>();
-        var budget = new Budget();
+        var budget = JsonRequests.budget();
         for (var i = 1; i < request.size(); i += 3) {
             if (!fits(writing, request, i)) {
                 return Errors.WRONG_TYPE;
@@ -213,7 +221,7 @@ final class DocumentUpdates {
             var trial = new Trial(open(writing, request, i).root());
             new DocumentEditor(trial, paths.getLast(), budget).set(values.getLast(), When.ALWAYS);
         }
-        budget = new Budget();
+        budget = JsonRequests.budget();
         var all = true;
         for (var i = 0; i < paths.size(); i++) {
             var document = open(writing, request, 1 + 3 * i);
@@ -261,7 +269,7 @@ final class DocumentUpdates {
         if (!operand.kind().isNumber()) {
             return Answer.error("bad input number");
         }
-        var numbers = editor(writing, request, path).calculate(arithmetic, operand.number());
+        var numbers = editor(writing, request, path).calculate(arithmetic, operand.exactNumber());
         return new Answer.ByProtocol(
                 path.isLegacy()
                         ? last(
