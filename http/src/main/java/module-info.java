@@ -5,6 +5,7 @@ module io.minidote.http {
     requires transitive io.minidote.core;
     requires transitive io.minidote.doors;
     requires transitive io.minidote.node;
+    requires io.minidote.search;
     requires io.netty.buffer;
     requires io.netty.codec;
     requires io.netty.codec.http;

@@ -32,6 +32,7 @@ final class Metrics {
         registry.register(new NodeMetrics(backend, version));
         registry.register(new ResourceMetrics(backend));
         registry.register(new DoorMetrics(backend, http));
+        registry.register(new SearchMetrics(backend));
         JvmMetrics.builder().register(registry);
         return registry;
     }

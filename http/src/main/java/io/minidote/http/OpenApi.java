@@ -205,6 +205,27 @@ final class OpenApi {
                 .put(TYPE, "integer")
                 .put("minimum", 1);
 
+        object(schemas, "Index", "A search index.", "definition")
+                .putObject("definition")
+                .put(TYPE, "array")
+                .put(DESCRIPTION, "The words of FT.CREATE after the name.")
+                .putObject("items");
+        list(schemas, "Indexes", "indexes", "Index");
+        var query = object(schemas, "Query", "A query in dialect 2.", "query");
+        query.putObject("query").put(TYPE, STRING);
+        query.putObject("parameters")
+                .put(TYPE, "object")
+                .put(DESCRIPTION, "The values of `$name`. A list of numbers is a FLOAT32 vector.");
+        query.putObject("options")
+                .put(TYPE, "array")
+                .put(DESCRIPTION, "The words of FT.SEARCH or FT.AGGREGATE after the query.")
+                .putObject("items");
+        var result = object(schemas, "Result", "A document or a row.", "fields");
+        refer(result.putObject("key"), "schemas", "Bytes");
+        result.putObject("score").put(TYPE, "number");
+        result.putObject("fields").put(TYPE, "object");
+        list(schemas, "Results", "results", "Result").putObject("total").put(TYPE, "integer");
+
         for (var free :
                 List.of(
                         "Nothing",

@@ -45,6 +45,7 @@ final class Pages {
                     script("editors"),
                     script("documents"),
                     script("keyboard"),
+                    script("search"),
                     script("lost"));
 
     private static File script(String name) {

@@ -20,6 +20,7 @@ final class Routes {
         var routes = new ArrayList<Route>();
         routes.addAll(new ObjectRoutes(replica).routes());
         routes.addAll(new DocumentRoutes(replica).routes());
+        routes.addAll(new SearchRoutes(backend, replica).routes());
         routes.addAll(new TransactionRoutes(replica).routes());
         routes.addAll(new ChangeRoutes(replica, output).routes());
         routes.addAll(new KeyRoutes(replica).routes());

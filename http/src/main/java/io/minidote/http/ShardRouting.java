@@ -10,10 +10,21 @@ import io.minidote.shard.Slots;
 import io.minidote.state.Move;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// The rules for requests at a node of a shard: slots, and session tokens in place of clocks.
 record ShardRouting(ShardMap shards) {
+
+    private static final ScopedValue<String> TOKEN = ScopedValue.newInstance();
+
+    /// The clocks in the current request that name their shard, for a route that asks other shards.
+    static String otherShards() {
+        return Stream.of(TOKEN.orElse("").split(","))
+                .filter(part -> part.contains(":"))
+                .collect(Collectors.joining(","));
+    }
 
     /// The problem for a request about data during and after a move.
     static Problem refusal(Move move, Access access) {
@@ -63,7 +74,7 @@ record ShardRouting(ShardMap shards) {
                         Call.CLOCK,
                         ClockText.print(
                                 Call.clock(shards, move, token, "the header " + Call.CLOCK)));
-        var answer = route.apply(call);
+        var answer = ScopedValue.where(TOKEN, token).call(() -> route.apply(call));
         if (!(answer instanceof Reply reply)) {
             return answer;
         }

@@ -99,7 +99,7 @@ final class ValueJson {
     }
 
     /// The name as text, because JSON allows no other names.
-    private static String name(Bytes key) {
+    static String name(Bytes key) {
         var node = Json.of(key);
         return node.isString() ? node.stringValue() : "base64:" + node.path("base64").stringValue();
     }

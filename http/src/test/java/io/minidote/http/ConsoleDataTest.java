@@ -2,6 +2,7 @@ package io.minidote.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.search.Search;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -291,5 +292,19 @@ class ConsoleDataTest {
         browser.awaitTexts(KEYS);
         browser.fill("#search", "");
         browser.awaitTexts(KEYS, "a-user:3", "user:22");
+    }
+
+    @Test
+    void theQueryBoxFindsDocumentsAndShowsErrors() {
+        web.node(0).map("shop", "item:1").string("name").assign("<img src=x> lamp");
+        Search.open(web.node(0)).create("shop", "items", "SCHEMA", "name", "TEXT");
+        browser.evaluate("location.hash = '#/search'");
+        browser.awaitPart(".indexes", "ready");
+        browser.fill(".query [name=query]", "(lamp");
+        browser.click(".query .main");
+        browser.awaitPart(".query [role=alert]", "Syntax error");
+        browser.fill(".query [name=query]", "lamps");
+        browser.click(".query .main");
+        browser.awaitTexts(".query td", "item:1", "name <img src=x> lamp");
     }
 }

@@ -10,6 +10,7 @@ import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.users.Users;
 import io.minidote.node.Node;
 import io.minidote.replica.ReplicaAccess;
+import io.minidote.search.redis.SearchCommands;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.InfoSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
@@ -39,7 +40,8 @@ final class NodeWithRedis implements HttpBackend, AutoCloseable {
                         RedisDoorOptions.at(0).withPassword(password.map(Bytes::of)),
                         inner(),
                         Admin.none(),
-                        NodeInfo.none());
+                        NodeInfo.none(),
+                        SearchCommands.of(inner()));
     }
 
     /// Sends one line to the Redis door, and returns the first line of the reply.

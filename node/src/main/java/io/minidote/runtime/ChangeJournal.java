@@ -24,7 +24,7 @@ public final class ChangeJournal {
     public record Portion(View view, @Nullable List<ChangedObjects> objects) {}
 
     private final Supplier<View> published;
-    private volatile @Nullable Runnable reader;
+    private @Nullable Runnable reader;
     private @Nullable List<ChangedObjects> objects;
     private long bytes;
     private long number;
@@ -38,8 +38,13 @@ public final class ChangeJournal {
     ///
     /// @param begin runs whenever there is a first index; it must not block
     public void readBy(Runnable begin) {
-        reader = begin;
-        if (hasIndexes(take().view())) {
+        boolean begins;
+        synchronized (this) {
+            reader = begin;
+            hasIndexes = hasIndexes(published.get());
+            begins = hasIndexes;
+        }
+        if (begins) {
             begin.run();
         }
     }

@@ -25,7 +25,7 @@ final class Site implements AutoCloseable {
     private static final Pattern WORD = Pattern.compile("`([^`]*)`|<([-\\d.,]+)>|\\S+");
 
     final Minidote database;
-    private final RedisDoor door;
+    final RedisDoor door;
     private final Client usual;
 
     Site(Minidote database) throws IOException {

@@ -13,6 +13,7 @@ import { lostView } from './lost.js';
 import { askOthers, knownShards, pills, statuses } from './nodes.js';
 import { count } from './numbers.js';
 import { leaveReplicas } from './replicas.js';
+import { searchView } from './search.js';
 
 // `leave` closes the feeds of a view.
 const VIEWS = [
@@ -22,6 +23,7 @@ const VIEWS = [
   { path: 'clients', title: 'Clients', view: clientsView },
   { path: 'slow', title: 'Slow commands', view: slowView },
   { path: 'commands', title: 'Command line', view: commandsView },
+  { path: 'search', title: 'Search', view: searchView },
 ];
 
 const status = new Reading(() => ask('/v1/status'), render);

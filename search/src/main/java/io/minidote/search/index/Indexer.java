@@ -66,8 +66,12 @@ public final class Indexer implements AutoCloseable {
                 }
             }
             closeFiles();
-        } catch (InterruptedException _) {
+        } catch (InterruptedException | RuntimeException | VirtualMachineError failed) {
+            LOG.error("the indexer has stopped; the next search starts it again", failed);
             closeFiles();
+            synchronized (this) {
+                thread = null;
+            }
         } finally {
             sorter.shutdownNow();
         }

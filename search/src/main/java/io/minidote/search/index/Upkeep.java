@@ -71,7 +71,7 @@ final class Upkeep {
                 index.nanosPerKey = (written - began) / changes.size();
             }
             return true;
-        } catch (IOException | RuntimeException | InternalError failed) {
+        } catch (IOException | RuntimeException | VirtualMachineError failed) {
             fail(failed);
             return false;
         }
@@ -103,7 +103,7 @@ final class Upkeep {
             }
             open.limitBuffer(buffer);
             return repair(running, open);
-        } catch (IOException | RuntimeException | InternalError failed) {
+        } catch (IOException | RuntimeException | VirtualMachineError failed) {
             fail(failed);
             return false;
         }

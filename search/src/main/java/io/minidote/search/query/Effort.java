@@ -11,7 +11,7 @@ public final class Effort implements AutoCloseable {
 
     private static final int STEPS_PER_CHECK = 128;
 
-    /// Memory is taken from the shared pool in such portions.
+    /// Memory is taken from the shared pool in portions up to this size.
     private static final long PORTION = 64 << 10;
 
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -58,7 +58,7 @@ public final class Effort implements AutoCloseable {
     public void hold(long bytes) {
         used += bytes;
         if (used > reserved) {
-            var more = used - reserved + PORTION;
+            var more = used - reserved + Math.min(used, PORTION);
             reserved += more;
             if (freeMemory.addAndGet(-more) < 0) {
                 throw new SearchException(

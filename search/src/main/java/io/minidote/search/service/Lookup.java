@@ -8,6 +8,7 @@ import io.minidote.search.schema.Arguments;
 import io.minidote.search.schema.Attribute;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.SearchException;
+import io.minidote.search.schema.Words;
 import io.minidote.state.StoredIndex;
 import java.util.List;
 
@@ -23,7 +24,12 @@ public record Lookup(
         SEARCH,
         AGGREGATE,
         TAGVALS,
-        INFO
+        INFO;
+
+        /// The command to which the user needs the right.
+        public String command() {
+            return "ft." + Words.lower(name());
+        }
     }
 
     /// @throws SearchException if the words are wrong

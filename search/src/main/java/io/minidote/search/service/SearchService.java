@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -104,6 +105,11 @@ public final class SearchService implements AutoCloseable {
                             service.close();
                         });
         return service;
+    }
+
+    /// Empty if no API has asked for it.
+    public static Optional<SearchService> running(Node node) {
+        return Optional.ofNullable(OF_NODES.get(node));
     }
 
     public void reachShardsBy(ShardTransport transport) {

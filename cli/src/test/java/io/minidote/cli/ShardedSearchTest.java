@@ -1,0 +1,114 @@
+package io.minidote.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Any node answers a search for all shards.
+@Tag("slow")
+class ShardedSearchTest {
+
+    private static final String CREATE =
+            "FT.CREATE i ON JSON SCHEMA $.t AS t TAG $.n AS n NUMERIC $.v AS v VECTOR FLAT 6 TYPE UINT8 DIM 1 DISTANCE_METRIC L2";
+
+    @TempDir Path folder;
+
+    /// A `·` is a blank inside a word.
+    private static String call(RespConnection connection, String line) throws IOException {
+        return text(
+                connection.call(
+                        Stream.of(line.split(" ")).map(word -> word.replace('·', ' ')).toList()));
+    }
+
+    private static String text(Reply reply) {
+        return switch (reply) {
+            case Reply.Many(var replies) ->
+                    replies.stream()
+                            .map(ShardedSearchTest::text)
+                            .collect(Collectors.joining(" ", "[", "]"));
+            case Reply.Number(var number) -> "" + number;
+            case Reply.Failure(var error) -> error;
+            default -> reply.text();
+        };
+    }
+
+    @Test
+    void resultsAreMergedAndAMissingShardIsAnError() throws IOException {
+        try (var shards = ShardsInTest.serving(folder, 2, 1, Map.of());
+                var first = shards.connect(0, 0)) {
+            assertThat(call(first, CREATE)).isEqualTo("OK");
+            try (var second = shards.connect(1, 0)) {
+                for (var i = 1; i <= 9; i++) {
+                    var set =
+                            "JSON.SET k%d $ {\"t\":\"t%d\",\"n\":%d,\"v\":[%d]}"
+                                    .formatted(i, i % 2, i, '0' + i);
+                    assertThat(List.of(call(first, set), call(second, set))).containsOnlyOnce("OK");
+                }
+                assertThat(call(second, "DBSIZE")).isNotIn("0", "9");
+                assertThat(call(second, CREATE)).isEqualTo("Index already exists");
+                assertThat(call(second, "FT.ALIASADD a i")).isEqualTo("OK");
+            }
+            assertThat(call(first, "FT.SEARCH a * SORTBY n DESC LIMIT 2 3 RETURN 1 n"))
+                    .isEqualTo("[9 k7 [n 7] k6 [n 6] k5 [n 5]]");
+            assertThat(
+                            call(
+                                    first,
+                                    "FT.SEARCH i *=>[KNN·3·@v·$v] PARAMS 2 v 4 SORTBY n NOCONTENT DIALECT 2"))
+                    .isEqualTo("[3 k3 k4 k5]");
+            assertThat(call(first, "FT.AGGREGATE i * GROUPBY 1 @t REDUCE SUM 1 n AS s"))
+                    .isEqualTo("[2 [t t0 s 20] [t t1 s 25]]");
+            assertThat(call(first, "FT.TAGVALS i t")).isEqualTo("[t0 t1]");
+            assertThat(call(first, "FT.INFO i")).contains("num_docs 9 ");
+            call(first, "ACL SETUSER ann on nopass +@search ~k[12]");
+            try (var ann = shards.connect(0, 0)) {
+                call(ann, "AUTH ann any");
+                assertThat(call(ann, "FT.SEARCH i * NOCONTENT")).isEqualTo("[2 k1 k2]");
+            }
+
+            shards.stop(1, 0);
+            assertThat(call(first, "FT.SEARCH i *")).startsWith("TRYAGAIN the shard s2");
+            var another = "FT.CREATE j ON JSON SCHEMA $.n NUMERIC";
+            assertThat(call(first, another)).startsWith("TRYAGAIN the shard s2");
+            shards.start(1, 0, Map.of());
+            shards.awaitServing();
+            assertThat(call(first, "FT.SEARCH j *")).contains("differs between shards");
+            assertThat(call(first, another)).isEqualTo("OK");
+            assertThat(call(first, "FT.SEARCH j * LIMIT 0 0")).isEqualTo("[9]");
+            assertThat(call(first, "FT.DROPINDEX j DD")).isEqualTo("OK");
+            assertThat(call(first, "FT.SEARCH i *")).isEqualTo("[0]");
+        }
+    }
+
+    @Test
+    void eachShardWaitsForItsPartOfTheToken() throws IOException {
+        try (var shards =
+                        ShardsInTest.serving(
+                                folder,
+                                2,
+                                2,
+                                Map.of("test.faults", "true", "session.timeout", "1s"));
+                var writer = shards.connect(1, 0);
+                var reader = shards.connect(0, 1)) {
+            assertThat(call(reader, "FT.CREATE i SCHEMA n NUMERIC")).isEqualTo("OK");
+            call(writer, "MINIDOTE.ADMIN cut s2-b");
+            assertThat(call(writer, "HSET k1 n 1")).isEqualTo("1");
+            assertThat(call(reader, "FT.SEARCH i *")).isEqualTo("[0]");
+            assertThat(call(reader, "MINIDOTE.AFTER " + call(writer, "MINIDOTE.CLOCK")))
+                    .isEqualTo("OK");
+            assertThat(call(reader, "FT.SEARCH i *")).startsWith("TRYAGAIN the shard s2");
+            call(writer, "MINIDOTE.ADMIN heal all");
+            ShardsInTest.eventually(
+                    () -> assertThat(call(reader, "FT.SEARCH i *")).isEqualTo("[1 k1 [n 1]]"));
+        }
+    }
+}
