@@ -3,6 +3,8 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
@@ -11,6 +13,7 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.RequestId;
@@ -317,6 +320,54 @@ class ForcedSidesTest extends RemovalScenario {
         assertThat(cluster.machine("b").startOver).isTrue();
         assertThat(cluster.machine("d").startOver).isFalse();
         assertGoesOnWithout(cluster, new ReplicaId("b", 2));
+    }
+
+    /// a and b have forgotten each other, and both still count c as their member.
+    @Test
+    void aReplicaThatTheOtherSideAccusesIsNoWitnessForAMemberOfBothSides() {
+        var cluster = Cluster.running("a", "b", "c").cutOff("b");
+        var a = cluster.machine("a");
+        var b = cluster.machine("b");
+        forceOut(a, "b");
+        forceOut(b, "a");
+        var claim = new PeerMessage.YouAreForgotten(a.id, membership(b).remaining());
+        for (var i = 0; i < 4; i++) {
+            a.step(new Input.Received(new Envelope(b.id, membership(b).cluster(), claim)));
+            cluster.pass(1_000);
+        }
+
+        assertThat(a.startOver).isFalse();
+        assertThat(a.wanted)
+                .anyMatch(action ->
+                        action instanceof Action.Send(var to, var envelope)
+                                && to.equals("c")
+                                && envelope.message() instanceof PeerMessage.Accused);
+    }
+
+    /// a and b each admit a successor of c. Later the disk of a is restored, and only b is left.
+    @Test
+    void aRestoredReplicaCountsTwoLostReplicasOfOneNameAsOne() {
+        var cluster = Cluster.running("a", "b", "c").cutOff("b");
+        var a = cluster.machine("a");
+        cluster.wipe("c", 33);
+        cluster.settle();
+        cluster.isolate("c");
+        cluster.wipe("c", 34);
+        cluster.heal("b", "c");
+        cluster.settle();
+        cluster.isolate("c");
+        cluster.heal("a", "b");
+        cluster.settle();
+        cluster.cutOff("b");
+        forceOut(a, "b");
+        assertThat(membership(a).remaining())
+                .extracting(ReplicaId::name)
+                .containsExactly("a", "c", "c");
+
+        a.restartAs(new ReplicaId("a", 11));
+        cluster.heal("a", "b");
+        cluster.settle();
+        assertThat(a.startOver).isTrue();
     }
 
     @Test

@@ -149,6 +149,19 @@ class StrongRoutesTest extends StrongScenario {
     }
 
     @Test
+    void aLeaderThatIsNoCommittedVoterPushesNoEntryToItself() {
+        elect(a, a, b, c);
+        var group = a.view.strong().group().orElseThrow();
+        var voters = new TreeSet<>(List.of(b.id, c.id));
+        a.step(new Input.GroupChanged(new GroupStatus(group, 9, Optional.of(a.id), voters, true)));
+        var answer = send(a, "s:count");
+        pass(500);
+
+        assertThat(answer.get()).isEqualTo("1");
+        assertThat(a.sent).doesNotContainKey("a");
+    }
+
+    @Test
     void pendingVotersDecideTheQuorumAndTheAdvice() {
         cluster.isolate("b");
         pass(12_000);

@@ -3,6 +3,7 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -19,6 +20,7 @@ import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,6 +55,30 @@ class TransferMeanwhileTest extends TransferScenario {
         heal(cluster);
         assertThat(adopted).isTrue();
         assertThat(b.view.clock()).isEqualTo(cluster.machine("a").view.clock());
+    }
+
+    /// Requests for chunks go to a name, so the successor answers those for its predecessor.
+    @Test
+    void aChunkOfTheDonorsSuccessorEndsTheTransfer() {
+        var cluster = behind();
+        var b = cluster.machine("b");
+        var chunks = new ArrayList<PeerMessage>();
+        cluster.fate =
+                message ->
+                        isChunk(message) && chunks.add(message.content()) && chunks.size() > 1
+                                ? List.of()
+                                : List.of(message);
+        mend(cluster);
+        for (var i = 0; i < 100 && chunks.isEmpty(); i++) {
+            cluster.pass(100);
+        }
+        assertThat(status(b).states().fetching()).isPresent();
+
+        var successor = new ReplicaId("a", 77);
+        b.step(
+                new Input.Received(
+                        new Envelope(successor, b.view.membership().cluster(), chunks.getFirst())));
+        assertThat(status(b).states().fetching()).isEmpty();
     }
 
     @Test

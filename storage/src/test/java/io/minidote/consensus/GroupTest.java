@@ -175,6 +175,20 @@ class GroupTest {
     }
 
     @Test
+    void memberWithoutAVoteLearnsOfALeaderThatItReachesOnlyThroughOthers() throws IOException {
+        groups.join("abc").settledVoters();
+        var distant = groups.join("d").node("d");
+        distant.isCut = true;
+        distant.isRelayed = true;
+        groups.settledVoters();
+        assertThat(distant.status.leader()).isEmpty();
+
+        distant.isCut = false;
+        groups.run(2000);
+        assertThat(distant.status.leader()).contains(groups.leader().id);
+    }
+
+    @Test
     void onlyNamedNodesVote() throws IOException {
         groups.options = new GroupOptions(List.of("b"), 16, 2048);
         assertThat(groups.join("abc").settledVoters()).isEqualTo("b");

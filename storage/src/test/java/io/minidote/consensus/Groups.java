@@ -67,6 +67,10 @@ final class Groups {
         GroupStatus status = new GroupStatus(GROUP, 0, Optional.empty(), new TreeSet<>(), false);
         boolean isCut;
         boolean isMember = true;
+
+        /// Whether it exchanges messages only through relays, and so no greetings.
+        boolean isRelayed;
+
         long last;
 
         /// The time at which the large messages to each node have left.
@@ -117,6 +121,8 @@ final class Groups {
         public void tell(Input.OfGroup input) {
             if (input instanceof Input.GroupChanged(var changed)) {
                 status = changed;
+            } else if (input instanceof Input.Relay(_, var to, var message)) {
+                send(to, message);
             } else if (input instanceof Input.Committed(_, var entry)) {
                 var number = new ByteReader(entry).readVarint() + 1;
                 last = Math.max(last, number);
@@ -162,6 +168,10 @@ final class Groups {
         var members = new TreeSet<ReplicaId>();
         nodes.values().stream().filter(it -> it.isMember).forEach(it -> members.add(it.id));
         for (var node : nodes.values()) {
+            var relayed = new TreeSet<>(members);
+            relayed.removeIf(other -> node(other.name()).isRelayed == node.isRelayed);
+            var reachable = new TreeSet<>(members);
+            reachable.removeAll(relayed);
             node.group.perform(
                     new Action.Configure(
                             Optional.of(
@@ -169,8 +179,8 @@ final class Groups {
                                             GROUP,
                                             founder,
                                             members,
-                                            members,
-                                            new TreeSet<>(),
+                                            reachable,
+                                            relayed,
                                             new MemberSites(sites)))));
         }
     }

@@ -65,6 +65,40 @@ class GuardsTest implements Group.Host {
         assertThat(messages).isNotEmpty().allMatch(it -> it.message() instanceof PreVoteRequest);
     }
 
+    @Test
+    void followerWithoutALeaderInstallsTheSnapshotOfADeposedOne() {
+        var follower = start(withSnapshot(B, 1));
+        var members = RaftCodec.members(15, List.of(A, B), List.of(A, B));
+        var chunk =
+                RaftCodec.MODELS
+                        .createSnapshotChunkBuilder()
+                        .setIndex(16)
+                        .setTerm(1)
+                        .setSnapshotChunkCount(1)
+                        .setOperation(Bytes.EMPTY)
+                        .setGroupMembersView(members)
+                        .build();
+        var request =
+                RaftCodec.MODELS
+                        .createInstallSnapshotRequestBuilder()
+                        .setGroupId(RaftCodec.GROUP)
+                        .setSender(A)
+                        .setSenderLeader(false)
+                        .setTerm(1)
+                        .setSnapshotTerm(1)
+                        .setSnapshotIndex(16)
+                        .setTotalSnapshotChunkCount(1)
+                        .setSnapshotChunk(chunk)
+                        .setSnapshottedMembers(List.of(A))
+                        .setGroupMembersView(members)
+                        .build();
+        follower.receive(new GroupMessage.Raft(Groups.GROUP, B, false, 16, request));
+        run();
+
+        assertThat(follower.seats().voters()).containsExactly(A, B);
+        assertThat(follower.hasStopped()).isFalse();
+    }
+
     private static SeatStore withSnapshot(Seat seat, int term) {
         var store = new SeatStore(new ArrayDisk(), 1024, Groups.GROUP, seat);
         store.persistSnapshotChunk(
