@@ -20,6 +20,7 @@ import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
+import io.minidote.strong.ExpiredKeys;
 import io.minidote.strong.GroupTime;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
@@ -67,7 +68,9 @@ import java.util.stream.LongStream;
 ///
 /// So a user who is active at the silent side stays logged in: the session existed before, and is
 /// kept. At most the keys that existed when the members became silent are kept.
-final class ExpiryCollector {
+///
+/// _Strong keys_ are found by the same rules, but only the leader removes them: see [ExpiredKeys].
+final class ExpiryCollector implements ExpiredKeys {
 
     /// Number of times per delay at which the progress of the members is recorded.
     private static final int NOTES = 4;
@@ -77,6 +80,9 @@ final class ExpiryCollector {
 
     /// Maximum transactions of one tick.
     private static final int MOST_ROUNDS = 8;
+
+    /// Maximum transactions of one entry of the group. They remove more keys than it can create.
+    private static final int STRONG_ROUNDS = 4;
 
     /// The common progress of all members.
     ///
@@ -100,6 +106,13 @@ final class ExpiryCollector {
     private boolean more;
 
     private long removedKeys;
+
+    /// Whether there may be strong keys to remove.
+    private boolean hasStrong;
+
+    /// Strong keys stay first in the index until the leader removes them. The search pauses
+    /// meanwhile.
+    private Instant nextSearch = Instant.MIN;
 
     /// The clock after a strong transaction that silent members can't deliver, if there is one.
     private VectorClock undeliverable = VectorClock.EMPTY;
@@ -163,16 +176,67 @@ final class ExpiryCollector {
 
     /// Removes expired content in one transaction, and returns whether there was any.
     private boolean collect() {
+        if (context.steadyTime.isBefore(nextSearch)) {
+            return false;
+        }
+        var expired = find(context.expiryTime().millis(), context.settings.expiring().keys());
+        var found = expired.size();
+        hasStrong |= expired.removeIf(this::isStrong);
+        if (2 * expired.size() < found) {
+            nextSearch = context.steadyTime.plus(context.settings.limits().reportEvery());
+        }
+        if (expired.isEmpty()) {
+            return false;
+        }
+        writer.collect(expired);
+        count(expired);
+        return true;
+    }
+
+    /// The group changes no key before its rule is in force.
+    private boolean isStrong(Expired expired) {
+        return context.state
+                .strong()
+                .isInForce(expired.location().bucket(), expired.location().key());
+    }
+
+    @Override
+    public List<Expired> take(long millis) {
+        if (!hasStrong) {
+            return List.of();
+        }
+        hasStrong = false;
+        var most =
+                Math.clamp(
+                        (long) STRONG_ROUNDS * context.settings.expiring().keys(),
+                        1,
+                        Integer.MAX_VALUE);
+        return find(millis, most).stream().filter(this::isStrong).toList();
+    }
+
+    @Override
+    public void removed(List<Expired> expired) {
+        count(expired);
+        hasStrong = true;
+        nextSearch = Instant.MIN;
+    }
+
+    private void count(List<Expired> removed) {
+        removedKeys += removed.stream().filter(each -> each.field().isEmpty()).count();
+    }
+
+    /// The content that has expired by `millis`, and that no member can keep alive.
+    private List<Expired> find(long millis, int most) {
         // Others may have told later times by a wrong clock.
-        var now =
-                ExpiryHold.limit(context.state.get(ExpiryHold.KEY), context.expiryTime().millis());
+        var now = ExpiryHold.limit(context.state.get(ExpiryHold.KEY), millis);
         var expired =
                 expired(
                         Math.min(
                                 now,
                                 Math.min(
                                         reached.time().millis(),
-                                        context.stability.time().millis())));
+                                        context.stability.time().millis())),
+                        most);
         if (expired.isEmpty() && more) {
             more = false;
             var then = reached.island();
@@ -181,17 +245,12 @@ final class ExpiryCollector {
                 expired =
                         expiredWithin(
                                 latest.get(),
-                                Math.min(
-                                        now, Math.min(then.get().millis(), latest.get().millis())));
+                                Math.min(now, Math.min(then.get().millis(), latest.get().millis())),
+                                most);
             }
             more |= !expired.isEmpty();
         }
-        if (expired.isEmpty()) {
-            return false;
-        }
-        writer.collect(expired);
-        removedKeys += expired.stream().filter(each -> each.field().isEmpty()).count();
-        return true;
+        return expired;
     }
 
     /// Begins a span: names that are created from now on are new for members that become silent
@@ -203,8 +262,7 @@ final class ExpiryCollector {
         context.state.newNames().begin(context.delivered());
     }
 
-    private List<Expired> expired(long time) {
-        var most = context.settings.expiring().keys();
+    private List<Expired> expired(long time, int most) {
         var expired = new ArrayList<Expired>();
         BiPredicate<Location, Slot> accepts =
                 (location, slot) ->
@@ -230,8 +288,7 @@ final class ExpiryCollector {
     // --- while members are silent
 
     /// The content that the reachable members may remove without the silent ones.
-    private List<Expired> expiredWithin(Stability.Island island, long time) {
-        var most = context.settings.expiring().keys();
+    private List<Expired> expiredWithin(Stability.Island island, long time, int most) {
         var known = knownElsewhere(island);
         var names = context.state.newNames();
         names.keep(known);

@@ -93,7 +93,8 @@ public final class Replica {
         context = new ReplicaContext(SharedIds.of(self), settings, saved);
         lender = new Lender(context);
         writer = new Writer(context, lender::shareholder, this::strongPath);
-        strongHandler = new StrongHandler(context, writer, this::committed);
+        expiryCollector = new ExpiryCollector(context, writer);
+        strongHandler = new StrongHandler(context, writer, expiryCollector, this::committed);
         faultHandler = new FaultHandler(context, writer);
         failover = new FailoverHandler(context);
         clientRequests = new ClientRequests(context, writer, strongHandler, failover);
@@ -117,7 +118,6 @@ public final class Replica {
                         faultHandler,
                         strongHandler,
                         lender);
-        expiryCollector = new ExpiryCollector(context, writer);
         acknowledgements = new Acknowledgements(context);
     }
 

@@ -18,6 +18,7 @@ import io.minidote.replica.StrongStatus;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
+import io.minidote.strong.ExpiredKeys;
 import io.minidote.strong.Host;
 import io.minidote.strong.Participant;
 import io.minidote.strong.Rules;
@@ -70,10 +71,14 @@ final class StrongHandler implements Writer.StrongPath {
     private long unknown;
 
     /// @param committed delivers transactions of the group
-    StrongHandler(ReplicaContext context, Writer writer, Consumer<PeerMessage.Updates> committed) {
+    StrongHandler(
+            ReplicaContext context,
+            Writer writer,
+            ExpiredKeys expired,
+            Consumer<PeerMessage.Updates> committed) {
         this.context = context;
         this.writer = writer;
-        host = new Host(context, writer, committed);
+        host = new Host(context, writer, expired, committed);
         rules = new RuleChanges(context, writer);
     }
 

@@ -152,10 +152,10 @@ public final class StrongWrites {
 
     /// Prepares a transaction of the group. Its removal of a strong key leaves the life behind only
     /// if every member knows it: no concurrent addition ends by a life that its client has not
-    /// seen. Nor does it leave a life that a member may have collected: an addition after that has
-    /// no life to drop.
+    /// seen. Nor does it leave a life that a member of an earlier release may have collected: an
+    /// addition after that has no life to drop.
     ///
-    /// @param passed the time up to which the group lets members collect
+    /// @param passed the time up to which the group lets those members collect
     public void inGroup(VectorClock stable, HybridTime passed) {
         rules.dropsLife =
                 key ->

@@ -88,6 +88,17 @@ public record StrongKeys(
         return false;
     }
 
+    /// Whether a key is covered by a rule that every member has confirmed.
+    public boolean isInForce(Bytes bucket, Bytes key) {
+        for (var i = 0; i < rules.size(); i++) {
+            var fact = rules.get(i);
+            if (fact.kind() == StrongFact.Kind.IN_FORCE && fact.rule().covers(bucket, key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// Whether a bucket may have strong keys.
     public boolean coversAny(Bytes bucket) {
         return rules.stream().anyMatch(fact -> fact.rule().bucket().equals(bucket));

@@ -51,9 +51,12 @@ final class EndedQueues {
                 keys.remove();
                 continue;
             }
+            if (!draft.state().slot(key).lives()) {
+                continue; // this draft has collected it
+            }
             var result = draft.run(removal(key));
             if (result instanceof Response) {
-                keys.remove(); // it is too long, or has no room: the members collect the key later
+                keys.remove(); // it is too long, or has no room: see ExpiredKeys
             }
             left = result == null ? 0 : left - 1;
         }

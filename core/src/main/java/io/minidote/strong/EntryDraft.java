@@ -13,6 +13,7 @@ import io.minidote.codec.FrameCodec;
 import io.minidote.codec.GrowingFrame;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.execution.DraftedState;
+import io.minidote.execution.Expired;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
@@ -58,6 +59,7 @@ final class EntryDraft {
     private final List<Announcement> answers = new ArrayList<>();
     private final Set<RequestId> ids = new TreeSet<>();
     private final List<StrongStatus.Rule> unconfirmed;
+    private final List<Expired> collected = new ArrayList<>();
     private Head head;
     private int bytes;
     private long growth;
@@ -141,6 +143,30 @@ final class EntryDraft {
         bytes += result == null ? 0 : Answers.length(result);
         isFull |= bytes >= Math.min(ENOUGH_BYTES, mostBytes(host));
         return result;
+    }
+
+    /// Removes expired content with its time to live, as far as the entry has room.
+    void collect(List<Expired> expired) {
+        if (expired.isEmpty() || isFull) {
+            return;
+        }
+        var result =
+                expired.size() > host.settings().expiring().keys()
+                        ? tooLong(host)
+                        : run(writing -> {
+                            ((TransactionBuilder) writing).collect(expired);
+                            return new Intent.Outcome.Done(Bytes.EMPTY);
+                        });
+        if (result instanceof Bytes) {
+            collected.addAll(expired);
+        } else if (result instanceof Response.Refused && expired.size() > 1) {
+            collect(expired.subList(0, expired.size() / 2));
+            collect(expired.subList(expired.size() / 2, expired.size()));
+        }
+    }
+
+    List<Expired> collected() {
+        return collected;
     }
 
     private Stamp stamp() {

@@ -37,6 +37,7 @@ public final class Host {
     private final ReplicaContext context;
     private final Writer writer;
     private final Consumer<PeerMessage.Updates> committed;
+    final ExpiredKeys expired;
     public @Nullable Function<Bytes, Intent> intents;
 
     /// `strong.timeout`
@@ -46,9 +47,14 @@ public final class Host {
     private Instant rulesChanged = Instant.MIN;
 
     /// @param committed delivers transactions of the group
-    public Host(ReplicaContext context, Writer writer, Consumer<PeerMessage.Updates> committed) {
+    public Host(
+            ReplicaContext context,
+            Writer writer,
+            ExpiredKeys expired,
+            Consumer<PeerMessage.Updates> committed) {
         this.context = context;
         this.writer = writer;
+        this.expired = expired;
         this.committed = committed;
     }
 

@@ -4,6 +4,7 @@ import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.execution.Expired;
 import io.minidote.replica.Action;
 import io.minidote.state.StrongFact;
 import java.time.Instant;
@@ -34,6 +35,9 @@ final class Leader {
     private final Map<String, ForwardedCalls> forwarded = new TreeMap<>();
 
     private @Nullable GroupEntry entry;
+
+    /// The expired content that the entry removes.
+    private List<Expired> collected = List.of();
 
     /// Whether the entry is not proposed, and one without the [LeaderBacklog] could replace it.
     private boolean mayYield;
@@ -99,7 +103,13 @@ final class Leader {
         }
     }
 
+    private void begin(EntryDraft draft) {
+        begin(draft.end());
+        collected = draft.collected();
+    }
+
     private void begin(GroupEntry next) {
+        collected = List.of();
         entry = next;
         mayYield = false;
         hasTurn = null;
@@ -111,6 +121,9 @@ final class Leader {
     /// Drops the entry if it has counted or never will, or if its calls were given up. One that
     /// still waits for a majority gives way to the calls of other nodes.
     void endEntry() {
+        if (entry != null && entry.last() == counter() && !collected.isEmpty()) {
+            host.expired.removed(collected);
+        }
         if (entry != null
                 && (entry.base() != counter() || host.now().isAfter(made.plus(host.timeout)))) {
             entry = null;
@@ -136,7 +149,7 @@ final class Leader {
         if (counter() == 0) {
             // The first entry has no calls. It makes all later ones follow the earlier groups.
             if (Rules.awaited(host).isEmpty()) {
-                begin(draft(host.delivered()).end());
+                begin(draft(host.delivered()));
             }
             return;
         }
@@ -154,6 +167,7 @@ final class Leader {
         var now = time.now();
         var draft = new EntryDraft(host, quorum.group, now, after);
         if (counter() > 0) {
+            draft.collect(host.expired.take(now.millis()));
             ended.removeOn(draft, now);
         }
         for (var fact : host.state().strong().rules()) {
@@ -174,14 +188,14 @@ final class Leader {
                 return;
             }
             if (backlog.isUntouched(draft.state(), after)) {
-                begin(draft.end());
+                begin(draft);
                 return;
             }
         }
         var draft = runCalls(host.delivered());
         var pause = Durations.times(host.settings().limits().reportEvery(), PAUSE);
         if (!draft.isEmpty() || host.now().isAfter(made.plus(pause)) && holdsBack()) {
-            begin(draft.end());
+            begin(draft);
             mayYield = !hasBacklog;
         }
     }

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,11 +9,16 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
+import io.minidote.execution.Expired;
+import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.state.Location;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +94,63 @@ class StrongExpiryTest extends StrongScenario {
         assertEquals(Bytes.of("first"), b.value(LOCK.string()));
     }
 
+    /// All members and the group have reported times far beyond the end of the lock.
+    @Test
+    void aRenewalInFlightKeepsTheLockAfterClocksWereFarAhead() {
+        for (var ahead : List.of(Duration.ofHours(1), Duration.ZERO)) {
+            cluster.machines.values().forEach(machine -> machine.ahead = ahead);
+            pass(10_000);
+            run(a, count("s:count"));
+        }
+        assertEquals("true", run(a, acquire("first", 20_000)));
+        pass(19_000);
+        var renewed = update(a, acquire("first", 60_000));
+        for (var i = 0; i < 30; i++) {
+            cluster.pass(100);
+        }
+        pass(500);
+
+        assertEquals("true", renewed.get());
+        assertEquals("false", run(b, acquire("second", 2_000)));
+        assertEquals(Bytes.of("first"), c.value(LOCK.string()));
+    }
+
+    /// The strong keys fill more than one search, ahead of the causal key.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theLeaderRemovesExpiredAndReleasedKeysAndCountsThemOnce(boolean isOneSilent) {
+        elect(b, a, b, c);
+        if (isOneSilent) {
+            // Idle members would not report that c is silent.
+            run(b, expiring(List.of("s:old"), 5_000));
+            cluster.isolate("c");
+            pass(15_000);
+        }
+        var keys = IntStream.range(0, 1_500).mapToObj(i -> "s:" + i).toList();
+        run(b, expiring(keys, 1_000));
+        run(b, expiring(List.of("causal"), 2_000));
+        pass(500);
+        run(b, new Change<>(string("s:0"), StringValue.TYPE.reset().orElseThrow()));
+        pass(30_000);
+
+        for (var key : keys) {
+            assertTrue(a.view.objects().slot(BUCKET, Bytes.of(key)).isEmpty(), key);
+        }
+        assertTrue(a.view.objects().slot(BUCKET, Bytes.of("causal")).isEmpty());
+        assertThat(status(b).expiredKeys()).isBetween(1_500L, 1_501L);
+        assertThat(status(a).expiredKeys()).isLessThanOrEqualTo(1);
+    }
+
+    private Intent expiring(List<String> names, long millis) {
+        var until = new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + millis);
+        var changes = new ArrayList<Change<?, ?, ?>>();
+        for (var name : names) {
+            changes.add(new Change<>(string(name), new StringValue.Operation.Assign(BUCKET)));
+            changes.add(new Change<>(Location.of(string(name)).expiry(), until));
+        }
+        return Change.all(changes);
+    }
+
     @Test
     void anExpiredListLeavesNothingBehind() {
         run(a, push("a"), expireIn(2_000));
@@ -120,6 +183,15 @@ class StrongExpiryTest extends StrongScenario {
         for (var second = 0; second < 8; second++) {
             cluster.pass(1_000);
         }
+        assertTrue(b.view.objects().get(QUEUE.expiry()).exists(), "only the leader removes it");
+        var _ =
+                update(
+                        b,
+                        writing -> { // as a member of an earlier release does
+                            ((TransactionBuilder) writing)
+                                    .collect(List.of(new Expired(QUEUE, Optional.empty())));
+                            return new Intent.Outcome.Done(true);
+                        });
         assertFalse(b.view.objects().get(QUEUE.expiry()).exists(), "it is not collected");
 
         assertEquals("1", update(b, Change.all(List.of(push("x")))).get());
