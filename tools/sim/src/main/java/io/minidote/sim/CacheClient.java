@@ -54,7 +54,8 @@ final class CacheClient {
         if (done) {
             return;
         }
-        run.agenda.in(chance.between(1_000, 20_000), this::act);
+        run.agenda.in(
+                chance.between(1_000, run.is(Setup.Kind.ONLY_CACHE) ? 20_000 : 80_000), this::act);
         var change = change();
         var life = chance.percent(20) ? 200 : 100_000_000;
         Intent intent =

@@ -19,6 +19,7 @@ enum Feature {
     QUEUES(40, Count.TAKEN),
     STREAMS(30, "nothing unread"),
     WATCHES(50, Count.HEARD),
+    EARLIER_VIEWS(25, Count.VIEW_REVISITED),
     BOUNDED_COUNTERS(40, Count.SOLD),
     PIPELINES(40, Count.PIPELINED),
     RATE_LIMITS(30, "within the limit"),

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// The groups of strong keys in one run.
@@ -37,8 +38,11 @@ final class Groups {
     /// The requests to forget by force that were not refused. One takes effect before its answer.
     int forcedRemovals;
 
-    /// The times that the operator has given up lost disks, and told a node to found the cluster.
-    int forcedFoundings;
+    /// The replicas that the operator has told to continue without lost disks.
+    final Set<ReplicaId> toldToFound = new TreeSet<>();
+
+    /// Whether one of them has done so.
+    private boolean isFoundedByForce;
 
     Groups(Run run) {
         this.run = run;
@@ -72,7 +76,8 @@ final class Groups {
     /// See [Decision]. Groups that were founded concurrently share an era: only one of them may
     /// decide anything.
     String era(StrongKeys keys) {
-        var isFirst = run.tally.of(Count.GROUP_RESTARTED) + forcedRemovals + forcedFoundings == 0;
+        var isFirst =
+                run.tally.of(Count.GROUP_RESTARTED) + forcedRemovals == 0 && !isFoundedByForce;
         return keys.group()
                 .map(group ->
                         eras.computeIfAbsent(
@@ -83,14 +88,19 @@ final class Groups {
     /// A group has no log of its own. Checkers see it as a replica that logs each transaction just
     /// before the first member does.
     void beforeAppend(Tagged<Transaction> tagged) {
-        var group = tagged.first().replica();
-        if (group.name().equals(StrongFact.GROUP_NAME) && !logged.contains(tagged.first())) {
-            if (logged.get(group) == 0) {
-                run.tell(new Event.Started(group, group, VectorClock.EMPTY, true));
+        var origin = tagged.first().replica();
+        isFoundedByForce |=
+                toldToFound.contains(origin)
+                        && (tagged.payload() instanceof Transaction.Founded
+                                || tagged.payload() instanceof Transaction.Joined(var joiner, _)
+                                        && joiner.equals(origin));
+        if (origin.name().equals(StrongFact.GROUP_NAME) && !logged.contains(tagged.first())) {
+            if (logged.get(origin) == 0) {
+                run.tell(new Event.Started(origin, origin, VectorClock.EMPTY, true));
             }
             logged = logged.with(tagged.last());
-            run.tell(new Event.Adopted(group, tagged.after()));
-            Event.ofAppend(group, tagged).forEach(run::tell);
+            run.tell(new Event.Adopted(origin, tagged.after()));
+            Event.ofAppend(origin, tagged).forEach(run::tell);
         }
     }
 }

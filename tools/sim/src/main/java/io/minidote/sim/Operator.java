@@ -122,7 +122,7 @@ final class Operator {
     }
 
     private void found(SimulatedNode node) {
-        run.groups.forcedFoundings++;
+        run.groups.toldToFound.add(node.self());
         node.hint(new Input.FoundCluster());
     }
 

@@ -47,7 +47,7 @@ final class Pairs {
             var one = ALL.get(row);
             text.append("%2d %-18s".formatted(row + 1, one));
             for (var other : ALL.subList(0, row)) {
-                pairs.add(new Pair(other, one));
+                pairs.add(new Pair(one, other));
                 text.append(cell.formatted(of(one, other)));
             }
             text.append(cell.formatted(of(one, one))).append('\n');

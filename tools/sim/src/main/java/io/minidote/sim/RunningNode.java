@@ -55,6 +55,9 @@ final class RunningNode {
     private static final int CHUNK_BYTES = 512;
     private static final int CAPTURE_EVERY = 10;
 
+    /// The room that a replica reserves in the log beside the bytes of a frame.
+    private static final int FRAME_OVERHEAD = 192;
+
     /// Probability of a request for the status after a step, in percent.
     private static final int PROBES = 20;
 
@@ -371,7 +374,8 @@ final class RunningNode {
         var now = node.clock().now();
         var inputs = new ArrayList<Input>();
         inputs.add(new Input.Tick(now, node.clock().timeOfDay()));
-        inputs.add(new Input.Room(log.room()));
+        var room = log.room();
+        inputs.add(new Input.Room(room));
         var updates = 0;
         for (var most = chance.between(1, 30); most > 0 && !inbox.isEmpty(); most--) {
             var input = inbox.remove();
@@ -388,8 +392,11 @@ final class RunningNode {
         if (updates > 1) {
             run.tally.add(Count.SEVERAL_UPDATES_IN_A_BATCH);
         }
+        var lacksRoom = false;
         try {
-            carryOut(subject.step(inputs));
+            var actions = subject.step(inputs);
+            lacksRoom = fills(actions, room - subject.waitingBytes());
+            carryOut(actions);
         } catch (UpdateFailed failed) {
             if (!run.hasFaultyMember()) {
                 throw failed;
@@ -403,7 +410,20 @@ final class RunningNode {
             run.tell(
                     new Event.Stepped(
                             self, run.agenda.micros(), now, network.isCutOff(node.name())));
+            if (lacksRoom) {
+                run.tell(new Event.LackedRoom(self));
+            }
         }
+    }
+
+    private static boolean fills(List<Action> actions, long room) {
+        var taken = 0L;
+        for (var action : actions) {
+            if (action instanceof Action.Append(var frame)) {
+                taken += frame.bytes().length() + FRAME_OVERHEAD;
+            }
+        }
+        return taken > 0 && taken + LIMITS.transactionBytes() + FRAME_OVERHEAD > room;
     }
 
     private void carryOut(List<Action> actions) {
@@ -516,7 +536,7 @@ final class RunningNode {
     }
 
     private void save(SavedState saved) throws IOException {
-        if (disk.save(saved, published.stable())) {
+        if (disk.save(saved, published.stable()) && run.has(Feature.EARLIER_VIEWS)) {
             revisits.next();
         }
     }

@@ -65,6 +65,7 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     private static final List<Feature> ALWAYS =
             List.of(
                     Feature.WATCHES,
+                    Feature.EARLIER_VIEWS,
                     Feature.MEMORY_LIMIT,
                     Feature.UNRELIABLE_LINKS,
                     Feature.DAMAGED_MESSAGES,
@@ -172,9 +173,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                     : List.of(Release.EARLIER, Release.LEVEL_ONE, Release.LEVEL_TWO)
                             .get(Math.floorMod(salt, 3));
         }
-        // Most features are off while one node has an early release, so late ones are more likely.
+        // Most features are off while one node has an early release, so the latest is more likely.
         var chance = Feature.MIXED_RELEASES.chance(seed);
-        var oldest = Math.max(chance.below(Upgrade.LEVEL), chance.below(Upgrade.LEVEL));
+        var oldest = chance.percent(40) ? Upgrade.LEVEL - 1 : chance.below(Upgrade.LEVEL);
         return new Chance(salt)
                 .pick(
                         Stream.of(Release.values())
@@ -191,7 +192,7 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
         if (has(Feature.MEMORY_LIMIT) && salt % (kind == Kind.DRAWN ? 2 : 8) == 0) {
             return new MemoryLimit(20_000, 1L << 40);
         }
-        return has(Feature.EVICTION) ? new MemoryLimit(50_000, 1L << 40) : MemoryLimit.NONE;
+        return has(Feature.EVICTION) ? new MemoryLimit(35_000, 1L << 40) : MemoryLimit.NONE;
     }
 
     /// The number of events before the faults stop. The pieces on a slow link and the messages of a

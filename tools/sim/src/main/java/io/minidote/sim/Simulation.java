@@ -1,6 +1,7 @@
 package io.minidote.sim;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
@@ -228,13 +229,27 @@ public final class Simulation {
         return nodes.stream().map(SimulatedNode::starts).toList();
     }
 
+    private List<VectorClock> clocks() {
+        return nodes.stream().map(node -> node.published().clock()).toList();
+    }
+
     private boolean becomesQuiet() {
         var until = run.agenda.micros() + QUIET_MICROS;
         do {
             while (run.agenda.micros() < until && !quiet()) {
                 nextFew();
             }
+            var before = List.of(starts(), clocks());
             runFor(LAST_REPORTS_MICROS);
+            if (run.is(Setup.Kind.DRAWN)) {
+                // Many nodes are rarely idle at a given moment, although they only exchange
+                // reports.
+                while (run.agenda.micros() < until
+                        && !quiet()
+                        && before.equals(List.of(starts(), clocks()))) {
+                    nextFew();
+                }
+            }
         } while (run.agenda.micros() < until && !quiet());
         return quiet();
     }

@@ -20,11 +20,11 @@ final class SlowLinks {
     private final Run run;
     private final Chance chance;
     private final BiConsumer<String, Input> hint;
-    private final double speed;
+    private double speed;
     private final long delayMicros;
 
     /// Whether the first two nodes have the slowest link, regardless of the other links.
-    private final boolean hasSlowPair;
+    private boolean hasSlowPair;
 
     /// By the names of sender and receiver.
     private final Map<List<String>, Line> lines = new LinkedHashMap<>();
@@ -98,12 +98,17 @@ final class SlowLinks {
             run.tally.add(Count.SPEED_DROPPED);
             var before = line.speed;
             line.speed = SPEEDS.getFirst();
-            run.agenda.in(micros, () -> line.speed = before);
+            run.agenda.in(micros, () -> line.speed = Math.max(line.speed, before));
         }
     }
 
-    /// Ends the faults. Slow links stay slow.
+    /// Ends the faults. In a run that draws its faults, the low speed is one of them.
     void calm() {
         isCalm = true;
+        if (run.is(Setup.Kind.DRAWN)) {
+            speed = SPEEDS.getLast();
+            hasSlowPair = false;
+            lines.values().forEach(line -> line.speed = speed);
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.minidote.replica.Response;
 import io.minidote.sim.checker.Decision;
 import io.minidote.sim.checker.Event;
 import io.minidote.state.StrongKeys;
+import io.minidote.state.StrongRule;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +31,8 @@ final class StrongOperator {
     private final Chance chance;
     private final List<StrongClient> clients = new ArrayList<>();
     private final MortalQueueClient queues;
+    private final LeaseClient leases;
+    private final List<StrongRule> rules = new ArrayList<>(List.of(Decision.RULE));
     private final Set<ReplicaId> answered = new TreeSet<>();
     private final boolean isRash;
     private final boolean removes;
@@ -50,6 +53,11 @@ final class StrongOperator {
         clients.forEach(StrongClient::act);
         queues = new MortalQueueClient(nodes, run, chance.split());
         queues.act();
+        leases = new LeaseClient(nodes, run, Feature.STRONG_KEYS.chance(run.setup.seed()));
+        if (run.is(Setup.Kind.DRAWN)) {
+            rules.add(LeaseClient.RULE);
+            leases.act();
+        }
         run.agenda.in(AGAIN_MICROS, this::act);
     }
 
@@ -57,6 +65,7 @@ final class StrongOperator {
     void stop(boolean everyLinkWorks) {
         clients.forEach(StrongClient::stop);
         queues.stop();
+        leases.stop();
         isCalm = true;
         isChain = !everyLinkWorks;
         // A node that is just starting shows nothing, but may have a group that needs a restart.
@@ -77,7 +86,8 @@ final class StrongOperator {
         run.agenda.in(AGAIN_MICROS, this::act);
         for (var node : nodes) {
             if (node.published().strong().isEmpty() && chance.percent(60)) {
-                ask(node, id -> new Input.ChangeRule(id, Decision.RULE, true), Asker.NOBODY);
+                rules.forEach(rule ->
+                        ask(node, id -> new Input.ChangeRule(id, rule, true), Asker.NOBODY));
             }
         }
         if (isCalm) {
@@ -101,13 +111,15 @@ final class StrongOperator {
             isDone = true;
             if (removes && !isChain) {
                 var isForced = chance.percent(30);
-                ask(
-                        node,
-                        id ->
-                                isForced
-                                        ? new Input.ChangeRule(id, Decision.RULE, false)
-                                        : new Input.RemoveRule(id, Decision.RULE),
-                        Asker.NOBODY);
+                for (var rule : rules) {
+                    ask(
+                            node,
+                            id ->
+                                    isForced
+                                            ? new Input.ChangeRule(id, rule, false)
+                                            : new Input.RemoveRule(id, rule),
+                            Asker.NOBODY);
+                }
             }
         } else if (++rounds % patience(node, members) == 0) {
             node.published()
@@ -137,10 +149,10 @@ final class StrongOperator {
         return isLost.isPresent() && run.is(Setup.Kind.DRAWN) ? PATIENCE / 10 : PATIENCE;
     }
 
-    /// A strong call waits for the updates that it depends on, and those may queue on a slow link.
-    /// Further calls would only lengthen that queue.
+    /// A strong call waits for the updates that it depends on, and those may queue on a slow link,
+    /// or behind the large values of a cache. Further calls would only lengthen that queue.
     private boolean hasBacklog() {
-        return run.has(Feature.SLOW_LINKS)
+        return (run.has(Feature.SLOW_LINKS) || run.has(Feature.EVICTION))
                 && nodes.stream().map(node -> node.published().clock()).distinct().count() > 1;
     }
 

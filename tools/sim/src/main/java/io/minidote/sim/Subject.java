@@ -21,6 +21,11 @@ public interface Subject {
 
     List<Action> step(List<Input> inputs);
 
+    /// The room in the log that is reserved for transactions which wait for others.
+    default long waitingBytes() {
+        return 0;
+    }
+
     /// Makes simulated replicas and the objects below them.
     interface Maker {
         Subject make(ReplicaId self, Settings settings, SavedState saved);
@@ -58,6 +63,11 @@ public interface Subject {
             @Override
             public List<Action> step(List<Input> inputs) {
                 return replica.step(inputs);
+            }
+
+            @Override
+            public long waitingBytes() {
+                return replica.waitingBytes();
             }
         };
     }

@@ -47,6 +47,11 @@ final class BrokenReplicas {
             return actions(real.step(inputs.stream().map(this::input).toList()));
         }
 
+        @Override
+        public long waitingBytes() {
+            return real.waitingBytes();
+        }
+
         /// More steps of the real replica in the middle of one.
         final List<Action> stepAgain(Input... inputs) {
             return real.step(List.of(inputs));

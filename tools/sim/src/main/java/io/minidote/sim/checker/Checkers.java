@@ -28,6 +28,7 @@ public final class Checkers {
                 new P15Failover(),
                 new P16Copies(),
                 new OnlyTheGroupEndsLives(),
+                new OnlyTheGroupRemoves(),
                 new HoldStopsWrites(),
                 new OneDotOnePayload(),
                 new NoFalseAlarm(),

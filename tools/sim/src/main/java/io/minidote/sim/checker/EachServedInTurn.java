@@ -39,7 +39,10 @@ final class EachServedInTurn extends Checker {
     /// The replicas that show something that could be taken.
     private final Map<ReplicaId, Boolean> showing = new HashMap<>();
 
-    /// The latest taking of each replica, until a view there shows it.
+    /// The replicas whose latest step has lacked room.
+    private final Set<ReplicaId> lackedRoom = new HashSet<>();
+
+    /// The latest taking of each replica that followed such a step, until a view there shows it.
     private final Map<ReplicaId, Dot> unpublished = new HashMap<>();
 
     /// The replicas at which a client that has taken its element still waits for the reply.
@@ -84,7 +87,9 @@ final class EachServedInTurn extends Checker {
                                 && view.move().takesWrites()
                                 && !unpublished.containsKey(at));
             }
+            case Event.LackedRoom(var at) -> lackedRoom.add(at);
             case Event.Stepped(var at, var micros, _, _) -> {
+                lackedRoom.remove(at);
                 if (showing.getOrDefault(at, false)) {
                     nobodyWaits(at, micros);
                 }
@@ -115,7 +120,9 @@ final class EachServedInTurn extends Checker {
                 taken.element(),
                 taken.taker());
         byTaker.put(taken.taker(), taking);
-        unpublished.put(at, taking.dot());
+        if (lackedRoom.contains(at)) {
+            unpublished.put(at, taking.dot());
+        }
         var number = request.map(Event.Request::number).orElse(0L);
         var before = served.getOrDefault(at, 0L);
         check(

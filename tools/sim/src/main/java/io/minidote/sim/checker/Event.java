@@ -176,6 +176,10 @@ public sealed interface Event {
     /// @param cutOff whether nothing it sends arrives anywhere and nothing reaches it
     record Stepped(ReplicaId at, long micros, Instant clock, boolean cutOff) implements Event {}
 
+    /// The frames of that step have left the log without room for a transaction of the greatest
+    /// length.
+    record LackedRoom(ReplicaId at) implements Event {}
+
     /// The amounts that a replica and its node hold.
     ///
     /// @param transfers of how many states chunks are read

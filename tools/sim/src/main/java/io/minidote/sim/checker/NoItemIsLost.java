@@ -6,25 +6,29 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
+import io.minidote.crdt.AddWinsSet;
 import io.minidote.json.JsonValue;
 import io.minidote.state.View;
+import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Concurrent additions to a document all stay, once each, even if each replica has created the
 /// document itself.
 ///
-/// Looked at: the [Cart] and its receipts in every published view and in the end, until a change of
-/// the cart is listed instead of reissued: its receipt is reissued without it.
+/// Looked at: the [Cart] and its receipts in every published view and in the end. An item is
+/// excused if a part of its request is listed instead of reissued.
 final class NoItemIsLost extends Checker {
 
     /// The frames that each replica has issued.
     private final Map<ReplicaId, List<Frame>> issued = new TreeMap<>();
 
-    private boolean isExcused;
+    private final Set<Bytes> excused = new TreeSet<>();
 
     NoItemIsLost() {
         super("no item is lost");
@@ -39,34 +43,43 @@ final class NoItemIsLost extends Checker {
             case Event.Persisted(var at, var frame) when frame.first().replica().equals(at) ->
                     issued.computeIfAbsent(at, _ -> new ArrayList<>()).add(frame);
             case Event.PutAside(_, var of, var from, var to) ->
-                    isExcused |=
-                            issued.getOrDefault(of, List.of()).stream()
-                                    .anyMatch(frame -> changesCart(frame, from, to));
+                    issued.getOrDefault(of, List.of()).forEach(frame -> excuse(frame, from, to));
             default -> {}
         }
     }
 
-    /// Whether it has a change of the cart with a counter from `from` to `to`.
-    private static boolean changesCart(Frame frame, long from, long to) {
-        var first = frame.first().counter();
-        return first <= to
-                && frame.last() >= from
-                && FrameCodec.readAlone(frame)
-                        instanceof Decoded.Value<Tagged<Transaction>>(var tagged)
-                && tagged.payload().effects().stream()
-                        .anyMatch(effect ->
-                                effect.key().equals(Cart.KEY)
-                                        && first + effect.offset() >= from
-                                        && first + effect.offset() <= to);
+    /// Excuses the items of the requests that change the cart with a counter from `from` to `to`.
+    private void excuse(Frame frame, long from, long to) {
+        if (frame.first().counter() > to
+                || frame.last() < from
+                || !(FrameCodec.readAlone(frame)
+                        instanceof Decoded.Value<Tagged<Transaction>>(var tagged))) {
+            return;
+        }
+        for (var request : Sections.split(tagged)) {
+            var items = new ArrayList<Bytes>();
+            var isListed = false;
+            for (var effect : request.payload().effects()) {
+                var counter = request.first().counter() + effect.offset();
+                isListed |= effect.key().equals(Cart.KEY) && from <= counter && counter <= to;
+                if (effect.key().equals(Cart.RECEIPTS)
+                        && effect.effect() instanceof AddWinsSet.Operation.Add(var added)) {
+                    items.addAll(added);
+                }
+            }
+            if (isListed) {
+                excused.addAll(items);
+            }
+        }
     }
 
     private void look(ReplicaId at, View view) {
         var cart = view.read(Cart.KEY).root();
-        var receipts = view.read(Cart.RECEIPTS);
-        if (isExcused || cart == null && !receipts.exists()) {
+        var expected = new ArrayList<>(view.read(Cart.RECEIPTS).value());
+        expected.removeAll(excused);
+        if (cart == null && expected.isEmpty()) {
             return;
         }
-        var expected = List.copyOf(receipts.value());
         var items = Cart.ITEMS.in(cart);
         var names = Cart.NAMES.in(cart);
         var count = Cart.COUNT.in(cart);
@@ -76,18 +89,22 @@ final class NoItemIsLost extends Checker {
                         && count != null
                         && sorted(items).equals(expected)
                         && sorted(names).equals(expected)
-                        && count.number().longValue() == expected.size(),
-                "%s has the receipts %s, but shows the cart %s",
+                        && count.number().longValue() >= expected.size()
+                        && count.number().longValue() <= expected.size() + excused.size(),
+                "%s has the receipts %s beside the excused %s, but shows the cart %s",
                 at,
                 expected,
-                String.valueOf(cart));
+                excused,
+                cart == null ? "as missing" : cart);
     }
 
-    private static List<Bytes> sorted(JsonValue container) {
+    /// The items without the excused ones, which must not repeat either.
+    private List<Bytes> sorted(JsonValue container) {
         var strings = new ArrayList<Bytes>();
         for (var each = container.children(); each.next(); ) {
             strings.add(each.value().string());
         }
+        excused.forEach(strings::remove);
         strings.sort(null);
         return strings;
     }
