@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -118,6 +119,7 @@ class StrongExpiryTest extends StrongScenario {
     /// The strong keys fill more than one search, ahead of the causal key.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("slow")
     void theLeaderRemovesExpiredAndReleasedKeysAndCountsThemOnce(boolean isOneSilent) {
         elect(b, a, b, c);
         if (isOneSilent) {
@@ -137,7 +139,9 @@ class StrongExpiryTest extends StrongScenario {
             assertTrue(a.view.objects().slot(BUCKET, Bytes.of(key)).isEmpty(), key);
         }
         assertTrue(a.view.objects().slot(BUCKET, Bytes.of("causal")).isEmpty());
-        assertThat(status(b).expiredKeys()).isBetween(1_500L, 1_501L);
+        // The release leaves its time to live behind only if all members know it.
+        assertEquals(
+                isOneSilent ? 1_500 : 1_501, status(a).expiredKeys() + status(b).expiredKeys());
         assertThat(status(a).expiredKeys()).isLessThanOrEqualTo(1);
     }
 

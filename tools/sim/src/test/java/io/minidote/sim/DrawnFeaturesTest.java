@@ -85,6 +85,7 @@ class DrawnFeaturesTest {
     void aMemberThatRemovesAStrongKeyIsNoticed() {
         var key = Location.of(Decision.counter("0"));
         checker("only the group removes")
+                .from(1)
                 .in(with(Feature.STRONG_KEYS))
                 .notices(
                         changing(intent ->
