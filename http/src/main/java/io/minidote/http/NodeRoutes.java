@@ -103,7 +103,12 @@ final class NodeRoutes {
             return Reply.text(200, "ready for the other shards\n");
         }
         var trouble = backend.node().flatMap(node -> node.readiness().trouble());
-        return ready(backend.replica().serving(), trouble);
+        var serving = backend.replica().serving();
+        return ready(
+                serving,
+                backend.replica().failover().isCatchingUp()
+                        ? Optional.of("catching up after a freeze")
+                        : trouble);
     }
 
     /// A node in trouble continues to serve, but is not ready: clients should prefer another one.

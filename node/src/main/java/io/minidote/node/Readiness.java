@@ -5,6 +5,7 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.node.report.ComparisonReport;
+import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.runtime.DiskWatch;
 import io.minidote.runtime.Loop;
@@ -145,6 +146,9 @@ public final class Readiness {
                     askMembers();
                 }
                 var trouble = trouble();
+                if (trouble.isPresent() || !wasReady) { // again and again, for a new incarnation
+                    loop.tell(new Input.Troubled(trouble.isPresent()));
+                }
                 if (trouble.isEmpty() != wasReady) {
                     wasReady = trouble.isEmpty();
                     trouble.ifPresentOrElse(

@@ -345,7 +345,8 @@ final class Turns {
     private void showServing(String progress) {
         var complete =
                 node.gateway.view().membership().remains(node.storage.replica())
-                        && renewing.isEmpty();
+                        && renewing.isEmpty()
+                        && !node.failover.isCatchingUp();
         if (complete && node.incarnation().replica().isReadable() && !node.isClosing()) {
             node.gateway.open();
         } else {

@@ -32,12 +32,14 @@ public final class FollowerCommands {
                             Manner.SAVES,
                             "Sends all data and then all changes to a Redis that follows this node. It always "
                                     + "begins anew, and refuses FAILOVER.",
-                            ConnectionStep.alone(FollowerCommands::synchronize).withData()),
+                            ConnectionStep.alone(FollowerCommands::synchronize).withData(),
+                            Trait.OF_TOOLS),
                     SERVER.flow(
                             "sync",
                             Manner.SAVES,
                             "The older form of PSYNC, which `redis-cli --rdb` uses.",
-                            ConnectionStep.alone(FollowerCommands::synchronize).withData()),
+                            ConnectionStep.alone(FollowerCommands::synchronize).withData(),
+                            Trait.OF_TOOLS),
                     SERVER.talk(
                             "replconf [option value …]",
                             Manner.MANAGES_USERS,
