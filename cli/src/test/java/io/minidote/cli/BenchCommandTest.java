@@ -100,6 +100,14 @@ class BenchCommandTest {
                 .containsAnyOf("strong, etcd", "left out: etcd");
     }
 
+    @Test
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    void aDayIsMeasured() {
+        var said = Said.by("bench", "--quick", "--only", "day", "--folder", folder.toString());
+        assertThat(said.exitCode()).as("%s", said).isZero();
+        assertThat(said.out()).contains("longest wait", "the same from an empty disk");
+    }
+
     /// Redis takes part where it is installed, and is left out with the reason where it is not.
     @Test
     void quickRunLeavesATableTheNumbersAndAPage() throws Exception {

@@ -1,5 +1,6 @@
 package io.minidote.benchmark;
 
+import io.minidote.benchmark.measurement.Day;
 import io.minidote.benchmark.measurement.Aging;
 import io.minidote.benchmark.measurement.BullMq;
 import io.minidote.benchmark.measurement.Comparing;
@@ -59,6 +60,7 @@ public final class Bench {
             List.of(
                     new Sites(),
                     Everyday.ONE_NODE,
+new Day(),
                     Everyday.THREE_REPLICAS,
                     new Features(),
                     new Memory(),

@@ -124,12 +124,12 @@ public record Sites() implements Measurement {
 
         private List<Double> round(Started system, int depth, Duration time)
                 throws IOException, InterruptedException {
-            var nanos = processorNanos(system);
+            var nanos = system.processorNanos();
             double steps = clients(system).run(depth, time);
             // The time has a resolution of 10 ms, so a quick round may show none.
             var figures =
                     new ArrayList<>(
-                            List.of(Math.max(1, processorNanos(system) - nanos) / 1e3 / steps));
+                            List.of(Math.max(1, system.processorNanos() - nanos) / 1e3 / steps));
             if (Host.showsResidentMemory()) {
                 var largest = 0.0;
                 for (var pid : system.pids()) {
@@ -138,21 +138,6 @@ public record Sites() implements Measurement {
                 figures.add(largest);
             }
             return figures;
-        }
-
-        private static long processorNanos(Started system) throws IOException {
-            var sum = 0L;
-            for (var pid : system.pids()) {
-                sum +=
-                        ProcessHandle.of(pid)
-                                .flatMap(process -> process.info().totalCpuDuration())
-                                .orElseThrow(() ->
-                                        new IOException(
-                                                "process %d of %s shows no processor time"
-                                                        .formatted(pid, system.name())))
-                                .toNanos();
-            }
-            return sum;
         }
 
         @Override

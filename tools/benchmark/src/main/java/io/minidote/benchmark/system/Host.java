@@ -88,6 +88,11 @@ public final class Host {
         return kibibytes(Path.of("/proc", Long.toString(pid), "status"), "VmRSS") * 1024 / MEBIBYTE;
     }
 
+    /// The most memory that a process has had, in MiB.
+    public static double peakMebibytes(long pid) throws IOException {
+        return kibibytes(Path.of("/proc", Long.toString(pid), "status"), "VmHWM") * 1024 / MEBIBYTE;
+    }
+
     private static long kibibytes(Path file, String name) throws IOException {
         var words = first(file.toString(), name).split(" ", -1);
         try {

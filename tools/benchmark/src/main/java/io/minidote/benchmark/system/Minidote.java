@@ -1,5 +1,6 @@
 package io.minidote.benchmark.system;
 
+import io.minidote.local.Folders;
 import io.minidote.client.InfoFields;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
@@ -107,6 +108,16 @@ public record Minidote(String name, List<String> settings) implements Contender 
         /// It writes a snapshot when it stops.
         @Override
         public void prepareNextStart() {}
+
+        @Override
+        public void crashLast(boolean losesDisk) throws IOException, InterruptedException {
+var last = cluster.nodes().getLast();
+last.kill();
+if (losesDisk) {
+Folders.delete(last.place().data());
+}
+cluster.restart(cluster.size() - 1);
+        }
 
         @Override
         public void kill() throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.minidote.benchmark.system;
 
+import io.minidote.local.Folders;
 import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
@@ -101,7 +102,10 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
         private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
         private static final Duration STOPPING = Duration.ofSeconds(30);
 
+private record Launch(ProcessBuilder command, Path data) {}
+
         private final String name;
+private final List<Launch> launches = new ArrayList<>();
         private final List<Integer> ports;
         private final List<Process> processes = new ArrayList<>();
         private final List<Path> logs = new ArrayList<>();
@@ -143,11 +147,12 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
                 command.addAll(List.of("--replicaof", NodePlace.HOST, Integer.toString(primary)));
             }
             logs.add(log);
-            processes.add(
+var builder =
                     new ProcessBuilder(command)
                             .redirectErrorStream(true)
-                            .redirectOutput(Redirect.appendTo(log.toFile()))
-                            .start());
+                            .redirectOutput(Redirect.appendTo(log.toFile()));
+launches.add(new Launch(builder, data));
+processes.add(builder.start());
         }
 
         @Override
@@ -227,6 +232,17 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
                     Thread.sleep(LOOK_AGAIN);
                 }
             }
+        }
+
+        @Override
+        public void crashLast(boolean losesDisk) throws IOException, InterruptedException {
+processes.getLast().destroyForcibly().waitFor();
+var launch = launches.getLast();
+if (losesDisk) {
+Folders.delete(launch.data());
+Files.createDirectories(launch.data());
+}
+processes.set(processes.size() - 1, launch.command().start());
         }
 
         @Override

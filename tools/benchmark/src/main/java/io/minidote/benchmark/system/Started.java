@@ -33,12 +33,33 @@ public interface Started extends Named, AutoCloseable {
     /// at a clean stop.
     void prepareNextStart() throws IOException, InterruptedException;
 
+    /// SIGKILL for the last of them, which then starts again.
+    ///
+    /// @param losesDisk whether its data is deleted in between
+    void crashLast(boolean losesDisk) throws IOException, InterruptedException;
+
     /// SIGKILL for all of them.
     void kill() throws InterruptedException;
 
     /// Asks all of them to stop, and waits until they have.
     @Override
     void close();
+
+/// The processor time of all of them so far, compilers included.
+        default long processorNanos() throws IOException {
+            var sum = 0L;
+            for (var pid : pids()) {
+                sum +=
+                        ProcessHandle.of(pid)
+                                .flatMap(process -> process.info().totalCpuDuration())
+                                .orElseThrow(() ->
+                                        new IOException(
+                                                "process %d of %s shows no processor time"
+                                                        .formatted(pid, name())))
+                                .toNanos();
+            }
+            return sum;
+        }
 
     default int port() {
         return ports().getFirst();
