@@ -8,6 +8,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.concurrent.EventExecutor;
+import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,7 +48,7 @@ public final class TlsGate extends ChannelInboundHandlerAdapter {
                 LOG.warn(
                         "no TLS with {}: {}; further failures are logged in a minute",
                         client,
-                        why.getMessage());
+                        why instanceof ClosedChannelException ? "it has left" : why.getMessage());
             }
         }
     }

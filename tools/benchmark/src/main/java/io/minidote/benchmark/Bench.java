@@ -1,11 +1,11 @@
 package io.minidote.benchmark;
 
-import io.minidote.benchmark.measurement.Day;
 import io.minidote.benchmark.measurement.Aging;
 import io.minidote.benchmark.measurement.BullMq;
 import io.minidote.benchmark.measurement.Comparing;
 import io.minidote.benchmark.measurement.Connections;
 import io.minidote.benchmark.measurement.Counters;
+import io.minidote.benchmark.measurement.Day;
 import io.minidote.benchmark.measurement.Documents;
 import io.minidote.benchmark.measurement.Everyday;
 import io.minidote.benchmark.measurement.Features;
@@ -60,7 +60,7 @@ public final class Bench {
             List.of(
                     new Sites(),
                     Everyday.ONE_NODE,
-new Day(),
+                    new Day(),
                     Everyday.THREE_REPLICAS,
                     new Features(),
                     new Memory(),

@@ -45,7 +45,7 @@ import picocli.CommandLine.Spec;
             "  everyday    the rates of the same work at a lone node",
             "",
             "With --only:",
-"  day         four million keys at three sites: calm, a snapshot, a crash, a lost disk",
+            "  day         four million keys at three sites: calm, a snapshot, a crash, a lost disk",
             "  replicas    the rates at three replicas without distance, with all clients at one",
             "  features    a lone node with eviction, a blocked and a tracking client, and the console",
             "  memory      resident memory of a node in use, with millions of entries",

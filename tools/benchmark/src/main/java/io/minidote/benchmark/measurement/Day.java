@@ -1,14 +1,14 @@
 package io.minidote.benchmark.measurement;
 
+import io.minidote.benchmark.report.Quantity;
+import io.minidote.benchmark.report.Row;
+import io.minidote.benchmark.report.Target;
 import io.minidote.benchmark.system.CatchUp;
 import io.minidote.benchmark.system.Contender;
 import io.minidote.benchmark.system.Host;
 import io.minidote.benchmark.system.Latencies;
 import io.minidote.benchmark.system.Minidote;
 import io.minidote.benchmark.system.Started;
-import io.minidote.benchmark.report.Quantity;
-import io.minidote.benchmark.report.Row;
-import io.minidote.benchmark.report.Target;
 import io.minidote.benchmark.workload.DayWork;
 import io.minidote.client.Reply;
 import io.minidote.local.SlowLinks;
@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// An ordinary day at three distant sites: much data and a modest rate of single commands, through a
-/// snapshot, a crash and a lost disk. The systems run one after the other, once each.
+/// An ordinary day at three distant sites: much data and a modest rate of single commands, through
+/// a snapshot, a crash and a lost disk. The systems run one after the other, once each.
 public record Day() implements Measurement {
 
     @Override
@@ -31,26 +31,36 @@ public record Day() implements Measurement {
 
     @Override
     public Optional<String> missing() {
-        return Host.showsResidentMemory() ? Optional.empty() : Optional.of("it needs the /proc of Linux");
+        return Host.showsResidentMemory()
+                ? Optional.empty()
+                : Optional.of("it needs the /proc of Linux");
     }
 
     @Override
     public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
-        var quantities = List.of(
-                quantity(bench, "three servers, calm", "% of a processor", 1.8),
-                quantity(bench, "99th percentile, calm", "ms", 1.5),
-                quantity(bench, "longest wait", "ms", 1),
-                quantity(bench, "peak of the largest server", "MiB resident", 1.4),
-                quantity(bench, "from kill -9 to current data", "s", 0.8),
-                quantity(bench, "the same from an empty disk", "s", 1.5));
-        return bench.takeTurns(this, quantities, Duration.ZERO, 1, bench.besidePeers(new Minidote()), contender -> day(bench, contender));
+        var quantities =
+                List.of(
+                        quantity(bench, "three servers, calm", "% of a processor", 1.8),
+                        quantity(bench, "99th percentile, calm", "ms", 1.5),
+                        quantity(bench, "longest wait", "ms", 1),
+                        quantity(bench, "peak of the largest server", "MiB resident", 1.4),
+                        quantity(bench, "from kill -9 to current data", "s", 0.8),
+                        quantity(bench, "the same from an empty disk", "s", 1.5));
+        return bench.takeTurns(
+                this,
+                quantities,
+                Duration.ZERO,
+                1,
+                bench.besidePeers(new Minidote()),
+                contender -> day(bench, contender));
     }
 
     private static Quantity quantity(Workbench bench, String work, String unit, double ratio) {
         return new Quantity(work, unit, bench.targets(new Target.AtMost(ratio)));
     }
 
-    private static List<Double> day(Workbench bench, Contender contender) throws IOException, InterruptedException {
+    private static List<Double> day(Workbench bench, Contender contender)
+            throws IOException, InterruptedException {
         try (var links = new SlowLinks(bench.choice().roundTrip().dividedBy(2));
                 var group = Group.start(bench, List.of(contender), Sites.SERVERS, links::to)) {
             return new Trial(bench, group.systems().getFirst()).run();
@@ -70,7 +80,10 @@ public record Day() implements Measurement {
 
         private record Phase(double seconds, List<Latencies> clients) {
             double worstMillis(double percent) {
-                return clients.stream().mapToDouble(each -> each.millis(percent)).max().orElseThrow();
+                return clients.stream()
+                        .mapToDouble(each -> each.millis(percent))
+                        .max()
+                        .orElseThrow();
             }
         }
 
@@ -97,13 +110,20 @@ public record Day() implements Measurement {
             phase("snapshot", this::snapshot);
             var crash = phase("crash", () -> crash(false));
             var lostDisk = phase("lost disk", () -> crash(true));
-            return List.of(percent, calm.worstMillis(99), longestWait, peak, crash.seconds(), lostDisk.seconds());
+            return List.of(
+                    percent,
+                    calm.worstMillis(99),
+                    longestWait,
+                    peak,
+                    crash.seconds(),
+                    lostDisk.seconds());
         }
 
         private void fill() throws IOException {
             bench.say("day, %s: loading %,d keys", system.name(), 4 * users);
             var work = new DayWork(users, 0);
-            try (var connection = system.connect(0); var catchUp = new CatchUp(system, 1)) {
+            try (var connection = system.connect(0);
+                    var catchUp = new CatchUp(system, 1)) {
                 var commands = new ArrayList<String>();
                 for (var user = 0; user < users; user++) {
                     commands.addAll(work.data(user));
@@ -148,7 +168,8 @@ public record Day() implements Measurement {
             await(Sites.SERVERS - 1, new Reply.Text(mark)::equals, "GET", "mark");
         }
 
-        private void await(int server, Predicate<Reply> isDone, String... command) throws IOException, InterruptedException {
+        private void await(int server, Predicate<Reply> isDone, String... command)
+                throws IOException, InterruptedException {
             for (var until = Instant.now().plus(PATIENCE); Instant.now().isBefore(until); ) {
                 try (var connection = system.connect(server)) {
                     if (isDone.test(connection.call(command))) {
@@ -159,7 +180,9 @@ public record Day() implements Measurement {
                 }
                 Thread.sleep(LOOK_AGAIN);
             }
-            throw new IOException("%s has no new reply to %s after %d min".formatted(system.name(), command[0], PATIENCE.toMinutes()));
+            throw new IOException(
+                    "%s has no new reply to %s after %d min"
+                            .formatted(system.name(), command[0], PATIENCE.toMinutes()));
         }
     }
 }

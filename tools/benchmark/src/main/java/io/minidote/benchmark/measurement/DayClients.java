@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/// A reader and a writer at each of two sites, with 500 commands a second each. A latency counts from
-/// the time at which its command was due.
+/// A reader and a writer at each of two sites, with 500 commands a second each. A latency counts
+/// from the time at which its command was due.
 final class DayClients implements AutoCloseable {
 
     private static final long INTERVAL_NANOS = 2_000_000;
@@ -41,7 +41,11 @@ final class DayClients implements AutoCloseable {
             var due = System.nanoTime();
             do {
                 LockSupport.parkNanos(due - System.nanoTime());
-                var count = Math.clamp(1 + (System.nanoTime() - due) / INTERVAL_NANOS, 1, LONGEST_PIPELINE);
+                var count =
+                        Math.clamp(
+                                1 + (System.nanoTime() - due) / INTERVAL_NANOS,
+                                1,
+                                LONGEST_PIPELINE);
                 call(connection, Stream.generate(commands).limit(count).toList());
                 for (var i = 0; i < count; i++, due += INTERVAL_NANOS) {
                     latencies.add(System.nanoTime() - due);

@@ -1,7 +1,7 @@
 package io.minidote.benchmark.system;
 
-import io.minidote.local.Folders;
 import io.minidote.client.InfoFields;
+import io.minidote.local.Folders;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
@@ -111,12 +111,12 @@ public record Minidote(String name, List<String> settings) implements Contender 
 
         @Override
         public void crashLast(boolean losesDisk) throws IOException, InterruptedException {
-var last = cluster.nodes().getLast();
-last.kill();
-if (losesDisk) {
-Folders.delete(last.place().data());
-}
-cluster.restart(cluster.size() - 1);
+            var last = cluster.nodes().getLast();
+            last.kill();
+            if (losesDisk) {
+                Folders.delete(last.place().data());
+            }
+            cluster.restart(cluster.size() - 1);
         }
 
         @Override

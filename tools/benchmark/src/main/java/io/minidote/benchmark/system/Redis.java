@@ -1,9 +1,9 @@
 package io.minidote.benchmark.system;
 
-import io.minidote.local.Folders;
 import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
+import io.minidote.local.Folders;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
 import io.minidote.local.Shell;
@@ -102,10 +102,10 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
         private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
         private static final Duration STOPPING = Duration.ofSeconds(30);
 
-private record Launch(ProcessBuilder command, Path data) {}
+        private record Launch(ProcessBuilder command, Path data) {}
 
         private final String name;
-private final List<Launch> launches = new ArrayList<>();
+        private final List<Launch> launches = new ArrayList<>();
         private final List<Integer> ports;
         private final List<Process> processes = new ArrayList<>();
         private final List<Path> logs = new ArrayList<>();
@@ -147,12 +147,12 @@ private final List<Launch> launches = new ArrayList<>();
                 command.addAll(List.of("--replicaof", NodePlace.HOST, Integer.toString(primary)));
             }
             logs.add(log);
-var builder =
+            var builder =
                     new ProcessBuilder(command)
                             .redirectErrorStream(true)
                             .redirectOutput(Redirect.appendTo(log.toFile()));
-launches.add(new Launch(builder, data));
-processes.add(builder.start());
+            launches.add(new Launch(builder, data));
+            processes.add(builder.start());
         }
 
         @Override
@@ -236,13 +236,13 @@ processes.add(builder.start());
 
         @Override
         public void crashLast(boolean losesDisk) throws IOException, InterruptedException {
-processes.getLast().destroyForcibly().waitFor();
-var launch = launches.getLast();
-if (losesDisk) {
-Folders.delete(launch.data());
-Files.createDirectories(launch.data());
-}
-processes.set(processes.size() - 1, launch.command().start());
+            processes.getLast().destroyForcibly().waitFor();
+            var launch = launches.getLast();
+            if (losesDisk) {
+                Folders.delete(launch.data());
+                Files.createDirectories(launch.data());
+            }
+            processes.set(processes.size() - 1, launch.command().start());
         }
 
         @Override

@@ -45,21 +45,21 @@ public interface Started extends Named, AutoCloseable {
     @Override
     void close();
 
-/// The processor time of all of them so far, compilers included.
-        default long processorNanos() throws IOException {
-            var sum = 0L;
-            for (var pid : pids()) {
-                sum +=
-                        ProcessHandle.of(pid)
-                                .flatMap(process -> process.info().totalCpuDuration())
-                                .orElseThrow(() ->
-                                        new IOException(
-                                                "process %d of %s shows no processor time"
-                                                        .formatted(pid, name())))
-                                .toNanos();
-            }
-            return sum;
+    /// The processor time of all of them so far, compilers included.
+    default long processorNanos() throws IOException {
+        var sum = 0L;
+        for (var pid : pids()) {
+            sum +=
+                    ProcessHandle.of(pid)
+                            .flatMap(process -> process.info().totalCpuDuration())
+                            .orElseThrow(() ->
+                                    new IOException(
+                                            "process %d of %s shows no processor time"
+                                                    .formatted(pid, name())))
+                            .toNanos();
         }
+        return sum;
+    }
 
     default int port() {
         return ports().getFirst();

@@ -36,7 +36,8 @@ public final class DayWork {
         }
         if (user % GROUP == 0) {
             var group = user / GROUP;
-            commands.add("ZADD board:" + group % BOARDS + many(GROUP, i -> user() + " u:" + (user + i)));
+            commands.add(
+                    "ZADD board:" + group % BOARDS + many(GROUP, i -> user() + " u:" + (user + i)));
             commands.add("SADD members:" + group + many(400, _ -> "u:" + user()));
             commands.add("RPUSH news:" + group + many(200, _ -> text(40)));
             commands.add("HSET stock:" + group + many(300, i -> "item:" + i + " 500"));
