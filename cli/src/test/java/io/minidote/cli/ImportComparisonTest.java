@@ -81,7 +81,7 @@ class ImportComparisonTest extends ImportFixture {
         var _ = follow(source);
         source.repeat(
                 50,
-                "MULTI; JSON.CLEAR k# $.on; JSON.TOGGLE k# $.on; EXEC; JSON.TOGGLE other# $..on");
+                "MULTI; JSON.CLEAR k# $.on; JSON.TOGGLE k# $.on; EXEC; JSON.TOGGLE other# $..on; JSON.TOGGLE zero# $[01]");
         var expected = source.contents();
         succeeds(switchOver(source, node, "--sample", 0));
         assertThat(node.contents()).isEqualTo(expected);

@@ -209,8 +209,9 @@ final class Comparison implements AutoCloseable {
         if (link == null) {
             link = connect(source);
         }
-        isSurveysTurn = !isSurveysTurn;
         isCopying = !differing.isEmpty();
+// A copy takes no turn: it would take each of the survey's, if all doubtful keys differ.
+isSurveysTurn ^= !isCopying;
         Set<KeyName> keys = isCopying ? differing : doubtful;
         if (!isCopying && survey != null && (isSurveysTurn || doubtful.isEmpty())) {
             keys = survey.next(source, link.connection());

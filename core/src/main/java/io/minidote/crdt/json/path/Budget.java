@@ -30,6 +30,7 @@ public final class Budget {
     private long allowed = LEAST;
     private long spent;
     private long visits;
+    private long mostMatches = MOST_VISITS;
     private final LongConsumer heap;
 
     public Budget() {
@@ -50,12 +51,16 @@ public final class Budget {
         }
     }
 
+    void limitMatches(int most) {
+        mostMatches = most;
+    }
+
     /// Follows each addition to a list of matches.
     void hold(int matches) {
-        if (matches > MOST_VISITS) {
+        if (matches > mostMatches) {
             throw new DocumentError(
                     "the path has more than %d matches; select fewer values"
-                            .formatted(MOST_VISITS));
+                            .formatted(mostMatches));
         }
         if (matches % MATCHES_AT_ONCE == 0) {
             heap.accept(MATCH_BYTES * MATCHES_AT_ONCE);

@@ -40,6 +40,9 @@ public final class DocumentEditor {
 
     private static final long MOST_BYTES = 64 << 20;
 
+    /// The writer holds several objects for each match, also for one that does not change.
+    private static final int MOST_MATCHES = 1_000_000;
+
     private final OpenDocument document;
     private final JsonPath path;
     private final Budget budget;
@@ -48,6 +51,7 @@ public final class DocumentEditor {
         this.document = document;
         this.path = path;
         this.budget = budget;
+        budget.limitMatches(MOST_MATCHES);
     }
 
     /// Assigns to all matches. Without a match, a single path adds a member to an existing object.

@@ -218,6 +218,12 @@ class JsonPathTest {
                     .isEqualTo(1_000_000);
         }
         assertRefused("[" + "7,".repeat(5_000_000) + "7]", "$..x", "more than 5000000 values");
+        var editor =
+                new DocumentEditor(
+                        new Trial(JsonText.of("[%s,[7]]".formatted(million)).value()),
+                        JsonPath.parse(Bytes.of("$[*][*]")),
+                        new Budget());
+        assertThatThrownBy(editor::delete).hasMessageContaining("more than 1000000 matches");
     }
 
     @ParameterizedTest

@@ -2,6 +2,8 @@ package io.minidote.doors.redis.ingest;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.crdt.json.path.DocumentError;
+import io.minidote.crdt.json.path.JsonPath;
 import io.minidote.doors.redis.rdb.Item;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +78,7 @@ public enum JsonDialect {
         var path = words.size() > 2 ? words.get(2) : ".";
         return switch (name(item)) {
             case "JSON.MERGE", "JSON.NUMPOWBY" -> this == UNKNOWN; // only Redis has them
-            case "JSON.MSET" -> areIndependent(words) && hasPlainValues(words);
+            case "JSON.MSET" -> hasPlainPaths(words) && hasPlainValues(words);
             case "JSON.STRAPPEND" ->
                     (words.size() == 3 || isPlain(path)) && !words.getLast().contains("\\u0000");
             case "JSON.TOGGLE" -> isPlain(path) && !FAR_INDEX.matcher(path).find();
@@ -104,7 +106,8 @@ public enum JsonDialect {
         }
         return canReplay(item)
                 && switch (name(item)) {
-                    case "JSON.CLEAR", "JSON.NUMINCRBY", "JSON.NUMMULTBY" -> this == VALKEY;
+                    case "JSON.CLEAR" -> false; // a sum that Valkey prints as 3 may become 0.0
+                    case "JSON.NUMINCRBY", "JSON.NUMMULTBY" -> this == VALKEY;
                     case "JSON.ARRINSERT" -> !isNegative(item, 3);
                     case "JSON.SET", "JSON.MSET" ->
                             IntStream.iterate(2, i -> i < item.words().size(), i -> i + 3)
@@ -114,7 +117,11 @@ public enum JsonDialect {
     }
 
     private static boolean isPlain(String path) {
-        return PLAIN_PATH.matcher(path).matches();
+        try {
+            return PLAIN_PATH.matcher(path).matches() && JsonPath.parse(Bytes.of(path)).isSingle();
+        } catch (DocumentError _) {
+            return false; // such as an index with a leading zero
+        }
     }
 
     private static boolean hasPlainValues(List<String> words) {
@@ -124,7 +131,7 @@ public enum JsonDialect {
     }
 
     /// Valkey leaves out an assignment whose index an earlier one has made invalid.
-    private static boolean areIndependent(List<String> words) {
+    private static boolean hasPlainPaths(List<String> words) {
         return IntStream.iterate(2, i -> i < words.size(), i -> i + 3)
                 .mapToObj(words::get)
                 .allMatch(path -> isPlain(path) && !FAR_INDEX.matcher(path).find());

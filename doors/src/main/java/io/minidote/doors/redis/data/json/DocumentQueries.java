@@ -169,7 +169,7 @@ final class DocumentQueries {
             return query.missing().match();
         }
         var used = path.isLegacy() ? matches.subList(0, 1) : matches;
-        FreeHeap.require(query.heap() * JsonValues.length(used));
+        FreeHeap.toCopy(used.size(), query.heap() * JsonValues.length(used));
         var results = new ArrayList<Answer>(used.size());
         for (var match : used) {
             results.add(
