@@ -9,6 +9,7 @@ import io.minidote.programs.Program;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,9 +83,14 @@ class ImportComparisonTest extends ImportFixture {
         source.repeat(
                 50,
                 "MULTI; JSON.CLEAR k# $.on; JSON.TOGGLE k# $.on; EXEC; JSON.TOGGLE other# $..on; JSON.TOGGLE zero# $[01]");
-        var expected = source.contents();
-        succeeds(switchOver(source, node, "--sample", 0));
-        assertThat(node.contents()).isEqualTo(expected);
+        var client = closing(Peer.at(source.port())).connection();
+        var writes =
+                CompletableFuture.supplyAsync(
+                        () -> repeatUntilRefused(client, key -> List.of("JSON.CLEAR", key, "$.on")),
+                        Thread.ofPlatform().daemon()::start);
+        succeeds(switchOver(source, node));
+        assertThat(writes.join()).isPositive();
+        assertThat(node.contents()).isEqualTo(closing(Peer.at(source.port())).contents());
     }
 
     @Test
@@ -118,7 +124,8 @@ class ImportComparisonTest extends ImportFixture {
         var client = closing(Peer.at(source.port())).connection();
         var writes =
                 CompletableFuture.supplyAsync(
-                        () -> incrementUntilRefused(client), Thread.ofPlatform().daemon()::start);
+                        () -> repeatUntilRefused(client, key -> List.of("INCR", key)),
+                        Thread.ofPlatform().daemon()::start);
         var switched = switchOver(source, node);
         succeeds(switched);
         assertThat(writes.join()).isPositive();
@@ -144,10 +151,12 @@ class ImportComparisonTest extends ImportFixture {
         assertThat(follower.join().err()).contains("'stray' in database 0 differs");
     }
 
-    private static int incrementUntilRefused(RespConnection client) {
+    private static int repeatUntilRefused(
+            RespConnection client, Function<String, List<String>> command) {
         var count = 0;
         try {
-            while (client.call("INCR", "counter" + (1 + count % 20)) instanceof Reply.Number) {
+            while (client.call(command.apply("counter" + (1 + count % 20)))
+                    instanceof Reply.Number) {
                 count++;
                 Thread.sleep(1);
             }

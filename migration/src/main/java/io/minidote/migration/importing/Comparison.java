@@ -210,8 +210,8 @@ final class Comparison implements AutoCloseable {
             link = connect(source);
         }
         isCopying = !differing.isEmpty();
-// A copy takes no turn: it would take each of the survey's, if all doubtful keys differ.
-isSurveysTurn ^= !isCopying;
+        // A copy takes no turn: it would take each of the survey's, if all doubtful keys differ.
+        isSurveysTurn ^= !isCopying;
         Set<KeyName> keys = isCopying ? differing : doubtful;
         if (!isCopying && survey != null && (isSurveysTurn || doubtful.isEmpty())) {
             keys = survey.next(source, link.connection());

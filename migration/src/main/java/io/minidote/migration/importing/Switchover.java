@@ -38,6 +38,8 @@ final class Switchover {
     /// pause of the options.
     private static final Duration RESERVE = Duration.ofSeconds(5);
 
+    private static final Duration FETCHING = Duration.ofSeconds(2);
+
     private static final Duration LOOK_AGAIN = Duration.ofMillis(1);
 
     /// The time for clients to read their refusals before they are disconnected.
@@ -104,12 +106,13 @@ final class Switchover {
     }
 
     private void run() throws InterruptedException {
-        awaitSmallLag(false);
+        awaitSmallLag();
         // A source that is read-only was compared by an interrupted switch.
         if (!primaries.getFirst().replication().text("master_port").equals("0")) {
             ComparisonRequest.run(nodes, options.sample(), options.patience(), progress);
         }
-        awaitSmallLag(true);
+        awaitFetchedKeys();
+        awaitSmallLag();
         var began = System.nanoTime();
         boolean isPublished;
         try {
@@ -166,14 +169,26 @@ final class Switchover {
         }
     }
 
+    /// Lets the importer fetch its doubtful keys. Clients may keep adding some, so the rest follows
+    /// while writes are held. Without a comparison, all keys may still be doubtful.
+    private void awaitFetchedKeys() throws InterruptedException {
+        var deadline =
+                System.nanoTime()
+                        + (options.sample() > 0 ? FETCHING : options.patience()).toNanos();
+        for (var node : nodes) {
+            while (node.state().positions(sources).stream().anyMatch(Position::isUnsure)
+                    && System.nanoTime() - deadline < 0) {
+                Thread.sleep(LOOK_AGAIN);
+            }
+        }
+    }
+
     /// Rehearses the wait of the switch until it is short.
-    ///
-    /// @param isSure whether to wait for the comparison of doubtful keys, too
-    private void awaitSmallLag(boolean isSure) throws InterruptedException {
+    private void awaitSmallLag() throws InterruptedException {
         var deadline = System.nanoTime() + options.patience().toNanos();
         for (var allowed = options.pause().toNanos() / 50; ; allowed += allowed / 8) {
             var began = System.nanoTime();
-            awaitCommands(deadline, isSure);
+            awaitCommands(deadline, false);
             var lag = System.nanoTime() - began;
             awaitMembers(deadline);
             if (lag <= Math.min(allowed, options.pause().toNanos() / 2)
@@ -184,6 +199,8 @@ final class Switchover {
     }
 
     /// Waits until the nodes have all commands that the sources have run so far.
+    ///
+    /// @param isSure whether to wait for the comparison of doubtful keys, too
     private List<InfoFields> awaitCommands(long deadline, boolean isSure)
             throws InterruptedException {
         var infos = primaries.stream().map(Primary::replication).toList();
