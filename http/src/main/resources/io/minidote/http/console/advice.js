@@ -101,13 +101,15 @@ function* troubles(status) {
   const cut = others.filter(member => member.cut_off);
   const down = others.filter(member => !member.cut_off && member.connected === false);
   const behind = others.filter(member => !member.cut_off && member.connected && member.lag_seconds > 10);
+  const needsCopies = status.copies?.nodes > 1 || status.copies?.sites > 1;
+  const writers = needsCopies ? 'Sides with enough nodes' : 'Both sides';
   if (cut.length) {
-    yield ['warn', `${names(cut)} cut off on purpose`, 'Both sides accept writes, and merge them when the link is healed.'];
+    yield ['warn', `${names(cut)} cut off on purpose`, `${writers} accept writes, and merge them when the link is healed.`];
   }
   if (down.length) {
     const heard = down.length === 1 && down[0].heard_seconds_ago;
     yield ['warn', `${names(down)} not reachable${heard ? `; last heard ${duration(heard)} ago` : ''}`,
-      `Both sides accept writes. Start the node, or check the network. If it never returns: minidote forget ${down[0].name}`];
+      `${writers} accept writes. Start the node, or check the network. If it never returns: minidote forget ${down[0].name}`];
   }
   const slow = others.filter(member => !member.cut_off && member.catch_up_seconds > 10);
   if (slow.length) {
