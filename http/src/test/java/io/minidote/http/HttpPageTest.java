@@ -100,7 +100,8 @@ class HttpPageTest {
             problems.append("|---|---|---|\n");
             for (var type : ProblemType.values()) {
                 problems.append(
-                        "| `%s` | %d | %s |%n".formatted(type.word(), type.status, type.meaning));
+                        "| `%s` | %d | %s. %s |%n"
+                                .formatted(type.word(), type.status, type.title, type.meaning));
             }
             check(HTTP, "problems", problems.toString());
             var metrics = new StringBuilder("| metric | |\n|---|---|\n");
