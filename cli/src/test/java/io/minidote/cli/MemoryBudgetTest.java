@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import java.util.Collections;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodeProcess;
@@ -69,6 +70,26 @@ class MemoryBudgetTest {
         try (var client = connect()) {
             assertThat(IntStream.range(0, keys).filter(key -> !last.equals(client.get("k" + key))))
                     .isEmpty();
+        }
+        assertWithinBudget();
+    }
+
+    @Test
+    void snapshotOfALargeCollectionNeedsNoCopyOfIt() throws Exception {
+        var value = "v".repeat(5_000);
+        try (var client = connect()) {
+            for (var i = 0; i < 180; i++) {
+                client.rpush("list", Collections.nCopies(100, value + i).toArray(String[]::new));
+            }
+            client.rpush("list", value.repeat(400), "last");
+            assertThat(client.save()).isEqualTo("OK");
+        }
+        assertWithinBudget();
+        kill();
+        start();
+        assertThat(node.place().log()).content().contains("wrote a snapshot").doesNotContain("passed over");
+        try (var client = connect()) {
+            assertThat(client.lrange("list", 17_999, -1)).containsExactly(value + 179, value.repeat(400), "last");
         }
         assertWithinBudget();
     }

@@ -1,5 +1,6 @@
 package io.minidote.base;
 
+import java.util.function.Consumer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -50,7 +51,8 @@ public class ByteWriter {
     /// The bytes of [#large] together.
     private int largeBytes;
 
-    private @Nullable MessageDigest digest;
+    private @Nullable Consumer<ByteBuffer> drain;
+    private long drained;
 
     public ByteWriter() {
         this(64);
@@ -68,19 +70,30 @@ public class ByteWriter {
     /// From now on the written bytes go to a digest when the buffer is full, and at [#drain]. So a
     /// large value is hashed without a copy.
     public void drainTo(MessageDigest digest) {
-        this.digest = digest;
+        drainInto(digest::update);
     }
 
-    /// Moves the written bytes to the digest, if there is one.
+    /// The same for any consumer. It must not keep the buffers.
+    public void drainInto(Consumer<ByteBuffer> consumer) {
+        drain = consumer;
+    }
+
+    /// The number of written bytes, with those that were drained.
+    public long total() {
+        return drained + length();
+    }
+
+    /// Moves the written bytes to the digest or consumer, if there is one.
     public void drain() {
-        if (digest != null) {
+        if (drain != null) {
             var from = 0;
             for (var each : large) {
-                digest.update(buffer, from, each.at() - from);
-                digest.update(each.value().asBuffer());
+                drain.accept(ByteBuffer.wrap(buffer, from, each.at() - from));
+                drain.accept(each.value().asBuffer());
                 from = each.at();
             }
-            digest.update(buffer, from, length - from);
+            drain.accept(ByteBuffer.wrap(buffer, from, length - from));
+drained += length();
             clear();
         }
     }

@@ -1,5 +1,7 @@
 package io.minidote.codec;
 
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Crdt;
@@ -37,6 +39,14 @@ public final class DraftCodec {
         var out = new CausalWriter();
         objects.forEach(object -> write(object, out));
         return out.toBytes();
+    }
+
+    /// The same, but `early` receives the beginning of a long chunk. The result is its rest.
+    public static Bytes objects(List<Objects.Entry<?, ?, ?>> objects, Consumer<ByteBuffer> early) {
+        var out = new CausalWriter(SavedCodec.CHUNK_BYTES);
+        out.drainInto(early);
+        objects.forEach(object -> write(object, out));
+        return SavedCodec.rest(out);
     }
 
     private static <S extends Crdt<S, O, E>, O, E> void write(

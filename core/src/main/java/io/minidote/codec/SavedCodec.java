@@ -1,5 +1,8 @@
 package io.minidote.codec;
 
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+import java.util.Optional;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
@@ -49,6 +52,20 @@ public final class SavedCodec {
 
     public static Iterator<Bytes> write(SavedState saved) {
         return write(saved, CHUNK_BYTES);
+    }
+
+    /// The same without a copy of any large object: `early` receives the beginning of a long chunk
+    /// piece by piece, before the iterator returns its rest.
+    public static Iterator<Bytes> write(SavedState saved, Consumer<ByteBuffer> early) {
+        return write(saved, CHUNK_BYTES).draining(early);
+    }
+
+    /// The end of a chunk, without large values if the writer can drain them.
+    static Bytes rest(CausalWriter out) {
+        if (out.length() > CausalWriter.LARGE) {
+            out.drain();
+        }
+        return out.toBytes();
     }
 
     /// @param chunkBytes size at which a chunk ends
@@ -155,6 +172,8 @@ public final class SavedCodec {
         /// Number of written answers, and of keys in finished buckets.
         private long written;
 
+        private Optional<Consumer<ByteBuffer>> early = Optional.empty();
+
         private Chunks(SavedState saved, int chunkBytes) {
             this.chunkBytes = chunkBytes;
             answers = saved.view().answers();
@@ -162,6 +181,11 @@ public final class SavedCodec {
             all = answers.size() + objects.buckets().stream().mapToLong(objects::size).sum();
             buckets = new ArrayDeque<>(objects.buckets());
             ready.add(writeHeader(saved, VERSION));
+        }
+
+        Chunks draining(Consumer<ByteBuffer> into) {
+            early = Optional.of(into);
+            return this;
         }
 
         /// The written part, in percent.
@@ -189,18 +213,19 @@ public final class SavedCodec {
                 throw new NoSuchElementException("no chunk is left");
             }
             var out = new CausalWriter(chunkBytes + (chunkBytes >> 2));
-            while (out.length() < chunkBytes && hasNext()) {
+early.ifPresent(out::drainInto);
+ while (out.total() < chunkBytes && hasNext()) {
                 if (hasAnswers()) {
                     writeAnswer(answers.byTime().at((int) written), answers, out);
                     written++;
                 } else {
                     writeObjects(out);
                 }
-            }
-            return out.toBytes();
-        }
+}
+return rest(out);
+}
 
-        private void writeObjects(CausalWriter out) {
+private void writeObjects(CausalWriter out) {
             if (place == 0) {
                 bucket = buckets.remove();
             }
@@ -214,7 +239,7 @@ public final class SavedCodec {
 
         @Override
         public boolean isFull() {
-            return out.length() >= most;
+            return out.total() >= most;
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.minidote.codec;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
@@ -30,7 +31,10 @@ public final class StateChunks {
 
     private int first;
     private SavedCodec.Chunks units;
-    private Bytes unit = Bytes.EMPTY;
+
+/// The pieces of the current unit that are in no chunk yet; the first one from [#at] on.
+private final Deque<Bytes> unit = new ArrayDeque<>();
+
     private int at;
     private boolean ended;
 
@@ -44,7 +48,17 @@ public final class StateChunks {
     /// The units of the state. Nearly all of them fit into one chunk; a unit with a large object
     /// takes several.
     private SavedCodec.Chunks units() {
-        return SavedCodec.write(saved, chunkBytes - chunkBytes / 8);
+        return SavedCodec.write(saved, chunkBytes - chunkBytes / 8).draining(piece -> addPiece(Bytes.from(piece, piece.position(), piece.remaining())));
+    }
+
+    private void addPiece(Bytes piece) {
+        if (piece.length() > 0) {
+            unit.add(piece);
+        }
+    }
+
+    private static Bytes joined(List<Bytes> pieces) {
+        return pieces.size() == 1 ? pieces.getFirst() : ByteWriter.joined(pieces.toArray(Bytes[]::new));
     }
 
     /// The chunks `from` to `from + count`, or to the last.
@@ -53,7 +67,7 @@ public final class StateChunks {
             kept.clear();
             first = 0;
             units = units();
-            unit = Bytes.EMPTY;
+            unit.clear();
             at = 0;
             ended = false;
         }
@@ -72,16 +86,23 @@ public final class StateChunks {
     }
 
     private StateChunk next() {
-        if (at == unit.length()) {
-            unit = units.next();
-            at = 0;
+        if (unit.isEmpty()) {
+            addPiece(units.next());
         }
-        var until = Math.min(unit.length(), at + chunkBytes);
-        var bytes = unit.slice(at, until);
-        at = until;
-        ended = at == unit.length() && !units.hasNext();
-        var end = ended ? End.STATE : at == unit.length() ? End.UNIT : End.NOTHING;
-        return new StateChunk(end, units.percent(), bytes);
+        var slices = new ArrayList<Bytes>();
+        for (var room = chunkBytes; room > 0 && !unit.isEmpty(); ) {
+            var length = Math.min(room, unit.element().length() - at);
+            slices.add(unit.element().slice(at, at + length));
+            room -= length;
+            at += length;
+            if (at == unit.element().length()) {
+                unit.remove();
+                at = 0;
+            }
+        }
+        ended = unit.isEmpty() && !units.hasNext();
+        var end = ended ? End.STATE : unit.isEmpty() ? End.UNIT : End.NOTHING;
+        return new StateChunk(end, units.percent(), joined(slices));
     }
 
     /// Decodes a state from its chunks, in their order.
@@ -108,16 +129,10 @@ public final class StateChunks {
                 return new Decoded.Value<>(0);
             }
             ended = chunk.last();
-            var whole = unit.size() == 1 ? unit.getFirst() : joined();
+            var whole = joined(unit);
             unit.clear();
             unitBytes = 0;
             return state.accept(whole);
-        }
-
-        private Bytes joined() {
-            var out = new CausalWriter(unit.stream().mapToInt(Bytes::length).sum());
-            unit.forEach(out::writeRaw);
-            return out.toBytes();
         }
 
         /// The memory of the decoded unit. It grows with every chunk.

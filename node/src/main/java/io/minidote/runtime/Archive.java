@@ -2,6 +2,8 @@ package io.minidote.runtime;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
@@ -251,7 +253,7 @@ public final class Archive {
     }
 
     private void write(Incarnation incarnation, SavedState saved) throws IOException {
-        incarnation.snapshots().write(saved.appends(), abortable(SavedCodec.write(saved)));
+        incarnation.snapshots().writeInPieces(saved.appends(), early -> abortable(saved, early));
         wrote(incarnation, saved);
     }
 
@@ -261,8 +263,9 @@ public final class Archive {
         savedTransactions = saved.appends();
     }
 
-    private Iterator<Bytes> abortable(Iterator<Bytes> chunks) {
+    private Iterator<Bytes> abortable(SavedState saved, Consumer<ByteBuffer> early) {
         return new Iterator<>() {
+private final Iterator<Bytes> chunks = SavedCodec.write(saved, this::writeEarly);
             private long workBegan = System.nanoTime();
 
             @Override
@@ -272,15 +275,25 @@ public final class Archive {
 
             @Override
             public Bytes next() {
+rest();
+var chunk = chunks.next();
+written.addAndGet(chunk.length());
+return chunk;
+}
+
+private void writeEarly(ByteBuffer piece) {
+rest();
+written.addAndGet(piece.remaining());
+early.accept(piece);
+}
+
+private void rest() {
                 // The work includes writing the chunk before.
                 pace.restAfter(System.nanoTime() - workBegan);
                 if (givesUp) {
                     throw new CancellationException();
                 }
                 workBegan = System.nanoTime();
-                var chunk = chunks.next();
-                written.addAndGet(chunk.length());
-                return chunk;
             }
         };
     }

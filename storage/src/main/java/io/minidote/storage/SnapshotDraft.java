@@ -38,7 +38,8 @@ public final class SnapshotDraft {
                 writer = new SnapshotFormat.Writer(file, 0);
                 writer.write(Bytes.owning(new byte[headerBytes]));
             }
-            writer.write(DraftCodec.objects(objects));
+            var open = writer;
+open.write(() -> DraftCodec.objects(objects, open::writeEarly));
             isDropped = false;
         } catch (DiskFull _) {
             drop();

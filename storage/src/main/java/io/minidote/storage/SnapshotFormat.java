@@ -1,5 +1,8 @@
 package io.minidote.storage;
 
+import java.util.function.Supplier;
+import java.io.UncheckedIOException;
+import java.util.Objects;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
@@ -23,9 +26,6 @@ final class SnapshotFormat {
     private static final String PREFIX = "snapshot-";
     private static final String SUFFIX = ".snap";
 
-    /// A chunk up to this size is copied behind its header, which saves a write.
-    private static final int LARGEST_COPY = 256 << 10;
-
     private SnapshotFormat() {}
 
     static String fileName(long logIndex) {
@@ -43,12 +43,17 @@ final class SnapshotFormat {
 
     /// The checksum of a chunk. It includes its number, so that exchanged chunks are detected.
     private static int checksum(long number, ByteBuffer chunk) {
+var crc = beginChecksum(number);
+crc.update(chunk);
+return (int) crc.getValue();
+}
+
+private static CRC32C beginChecksum(long number) {
         var crc = new CRC32C();
         for (var shift = 56; shift >= 0; shift -= 8) {
             crc.update((int) (number >>> shift));
         }
-        crc.update(chunk);
-        return (int) crc.getValue();
+return crc;
     }
 
     private static int checksum(ByteWriter writer) {
@@ -63,6 +68,11 @@ final class SnapshotFormat {
         private long chunks;
         private long payload;
 
+/// The bytes of the next chunk that are written, and their checksum.
+private int early;
+
+private CRC32C crc = beginChecksum(0);
+
         Writer(DiskFile file, long logIndex) throws IOException {
             this.file = file;
             var header = new ByteWriter();
@@ -73,25 +83,55 @@ final class SnapshotFormat {
             put(header);
         }
 
+        /// Writes a piece of the next chunk, whose header follows when its length is known.
+        void writeEarly(ByteBuffer piece) {
+            try {
+                writePiece(piece);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+
+        private void writePiece(ByteBuffer piece) throws IOException {
+            if (early == 0) {
+                file.write(position, ByteBuffer.allocate(CHUNK_HEADER));
+            }
+            var at = position + CHUNK_HEADER + early;
+            early = Math.addExact(early, piece.remaining());
+            crc.update(piece.duplicate());
+            file.write(at, piece.slice());
+        }
+
+        /// @param rest makes the chunk, and may call [#writeEarly] meanwhile
+        void write(Supplier<Bytes> rest) throws IOException {
+            try {
+                write(rest.get());
+            } catch (UncheckedIOException wrapped) {
+                throw Objects.requireNonNull(wrapped.getCause());
+            }
+        }
+
+        /// Writes a chunk, or its rest.
         void write(Bytes chunk) throws IOException {
+            var length = Math.addExact(early, chunk.length());
+            var behindHeader = early == 0 ? chunk : Bytes.EMPTY;
+            if (early == 0) {
+                crc.update(chunk.asBuffer());
+            } else {
+                writePiece(chunk.asBuffer());
+            }
             var header = new ByteWriter(CHUNK_HEADER);
             header.writeInt(CHUNK);
-            header.writeInt(chunk.length());
-            header.writeInt(checksum(chunks, chunk.asBuffer()));
+            header.writeInt(length);
+            header.writeInt((int) crc.getValue());
             header.writeInt(checksum(header));
-            if (chunk.length() > LARGEST_COPY) {
-                put(header);
-                file.write(position, chunk.asBuffer());
-                position += chunk.length();
-            } else {
-                var whole =
-                        ByteBuffer.allocate(CHUNK_HEADER + chunk.length()).put(header.toArray());
-                chunk.copyTo(whole);
-                file.write(position, whole.flip());
-                position += whole.capacity();
-            }
-            chunks++;
-            payload += chunk.length();
+            var whole = ByteBuffer.allocate(CHUNK_HEADER + behindHeader.length()).put(header.toArray());
+            behindHeader.copyTo(whole);
+            file.write(position, whole.flip());
+            position += CHUNK_HEADER + (long) length;
+            payload += length;
+            early = 0;
+            crc = beginChecksum(++chunks);
         }
 
         void finish() throws IOException {

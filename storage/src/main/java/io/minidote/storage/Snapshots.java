@@ -1,5 +1,7 @@
 package io.minidote.storage;
 
+import java.nio.ByteBuffer;
+import java.util.function.Function;
 import io.minidote.base.Bytes;
 import io.minidote.state.PointInTime;
 import java.io.IOException;
@@ -44,6 +46,11 @@ public final class Snapshots {
     ///
     /// Throws [DiskFull], and leaves the other snapshots alone, if there is no room.
     public void write(long logIndex, Iterator<Bytes> chunks) throws IOException {
+writeInPieces(logIndex, _ -> chunks);
+}
+
+/// The same for a source that passes the beginnings of long chunks to a consumer, and returns only their rests.
+public void writeInPieces(long logIndex, Function<Consumer<ByteBuffer>, Iterator<Bytes>> source) throws IOException {
         var name = SnapshotFormat.fileName(logIndex);
         var temporary = name + TEMPORARY;
         if (disk.list().contains(temporary)) {
@@ -52,8 +59,9 @@ public final class Snapshots {
         try {
             try (var file = disk.create(temporary, 0)) {
                 var writer = new SnapshotFormat.Writer(file, logIndex);
+var chunks = source.apply(writer::writeEarly);
                 while (chunks.hasNext()) {
-                    writer.write(chunks.next());
+                    writer.write(chunks::next);
                 }
                 writer.finish();
                 file.sync();

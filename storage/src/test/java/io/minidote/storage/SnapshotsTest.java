@@ -3,6 +3,7 @@ package io.minidote.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.stream.Stream;
 import io.minidote.base.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -27,6 +28,18 @@ class SnapshotsTest {
     @BeforeEach
     void makeDisk() {
         disk = FileDisk.in(folder);
+    }
+
+    @Test
+    void aChunkMayBeWrittenInPieces() throws IOException {
+        Snapshots.open(disk).writeInPieces(10, early -> Stream.of("a-b-c", "d", "-e-").map(chunk -> {
+            var pieces = chunk.split("-", -1);
+            for (var i = 0; i < pieces.length - 1; i++) {
+                early.accept(Bytes.of(pieces[i]).asBuffer());
+            }
+            return Bytes.of(pieces[pieces.length - 1]);
+        }).iterator());
+        assertThat(newest(0)).contains("10 abc d e");
     }
 
     @Test
