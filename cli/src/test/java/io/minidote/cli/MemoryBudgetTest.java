@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-import java.util.Collections;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodeProcess;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
@@ -87,9 +87,13 @@ class MemoryBudgetTest {
         assertWithinBudget();
         kill();
         start();
-        assertThat(node.place().log()).content().contains("wrote a snapshot").doesNotContain("passed over");
+        assertThat(node.place().log())
+                .content()
+                .contains("wrote a snapshot")
+                .doesNotContain("passed over");
         try (var client = connect()) {
-            assertThat(client.lrange("list", 17_999, -1)).containsExactly(value + 179, value.repeat(400), "last");
+            assertThat(client.lrange("list", 17_999, -1))
+                    .containsExactly(value + 179, value.repeat(400), "last");
         }
         assertWithinBudget();
     }

@@ -1,6 +1,5 @@
 package io.minidote.base;
 
-import java.util.function.Consumer;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -10,6 +9,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes values as bytes: integers in groups of seven bits, least first; bytes and texts behind
@@ -93,7 +93,7 @@ public class ByteWriter {
                 from = each.at();
             }
             drain.accept(ByteBuffer.wrap(buffer, from, length - from));
-drained += length();
+            drained += length();
             clear();
         }
     }

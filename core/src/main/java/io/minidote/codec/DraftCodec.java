@@ -1,16 +1,16 @@
 package io.minidote.codec;
 
-import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Crdt;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Encodes a saved state whose objects are written while they still change. [SavedCodec.Reader]
 /// decodes it.

@@ -1,8 +1,5 @@
 package io.minidote.codec;
 
-import java.nio.ByteBuffer;
-import java.util.function.Consumer;
-import java.util.Optional;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
@@ -26,6 +23,7 @@ import io.minidote.state.SavedState;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
 import io.minidote.store.Layout;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -33,9 +31,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// Encodes a replica's saved state as chunks: one with the general data, then the answers to
 /// requests, then the objects.
@@ -213,19 +213,19 @@ public final class SavedCodec {
                 throw new NoSuchElementException("no chunk is left");
             }
             var out = new CausalWriter(chunkBytes + (chunkBytes >> 2));
-early.ifPresent(out::drainInto);
- while (out.total() < chunkBytes && hasNext()) {
+            early.ifPresent(out::drainInto);
+            while (out.total() < chunkBytes && hasNext()) {
                 if (hasAnswers()) {
                     writeAnswer(answers.byTime().at((int) written), answers, out);
                     written++;
                 } else {
                     writeObjects(out);
                 }
-}
-return rest(out);
-}
+            }
+            return rest(out);
+        }
 
-private void writeObjects(CausalWriter out) {
+        private void writeObjects(CausalWriter out) {
             if (place == 0) {
                 bucket = buckets.remove();
             }

@@ -6,7 +6,6 @@ import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.broadcast.StateChunk.End;
-import io.minidote.clock.CausalWriter;
 import io.minidote.state.SavedState;
 import io.minidote.store.Layout;
 import java.util.ArrayDeque;
@@ -32,8 +31,8 @@ public final class StateChunks {
     private int first;
     private SavedCodec.Chunks units;
 
-/// The pieces of the current unit that are in no chunk yet; the first one from [#at] on.
-private final Deque<Bytes> unit = new ArrayDeque<>();
+    /// The pieces of the current unit that are in no chunk yet; the first one from [#at] on.
+    private final Deque<Bytes> unit = new ArrayDeque<>();
 
     private int at;
     private boolean ended;
@@ -48,7 +47,9 @@ private final Deque<Bytes> unit = new ArrayDeque<>();
     /// The units of the state. Nearly all of them fit into one chunk; a unit with a large object
     /// takes several.
     private SavedCodec.Chunks units() {
-        return SavedCodec.write(saved, chunkBytes - chunkBytes / 8).draining(piece -> addPiece(Bytes.from(piece, piece.position(), piece.remaining())));
+        return SavedCodec.write(saved, chunkBytes - chunkBytes / 8)
+                .draining(
+                        piece -> addPiece(Bytes.from(piece, piece.position(), piece.remaining())));
     }
 
     private void addPiece(Bytes piece) {
@@ -58,7 +59,9 @@ private final Deque<Bytes> unit = new ArrayDeque<>();
     }
 
     private static Bytes joined(List<Bytes> pieces) {
-        return pieces.size() == 1 ? pieces.getFirst() : ByteWriter.joined(pieces.toArray(Bytes[]::new));
+        return pieces.size() == 1
+                ? pieces.getFirst()
+                : ByteWriter.joined(pieces.toArray(Bytes[]::new));
     }
 
     /// The chunks `from` to `from + count`, or to the last.

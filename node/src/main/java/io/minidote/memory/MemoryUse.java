@@ -17,6 +17,13 @@ public record MemoryUse(
         return Math.max(MemoryPlan.jvm(heap), resident - heap - tables - buffers);
     }
 
+    /// The same with only the resident part of the heap. A heap that `-Xms` keeps large is mostly
+    /// untouched.
+    public MemoryUse withTouchedHeap() {
+        var touched = Math.min(heap, Math.max(content, resident - jvm() - tables - buffers));
+        return new MemoryUse(resident, touched, content, largestHeap, tables, buffers);
+    }
+
     /// The size that the heap may have in a process of `limit` bytes.
     public long heapWithin(long limit) {
         return Math.clamp(limit - jvm() - tables - buffers, 0, largestHeap);

@@ -2,8 +2,6 @@ package io.minidote.runtime;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
-import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
@@ -15,6 +13,7 @@ import io.minidote.storage.OperationLog;
 import io.minidote.storage.Retention;
 import io.minidote.storage.SnapshotDraft;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Iterator;
@@ -31,6 +30,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the space on disk: writes snapshots, and prunes the part of the log that they contain and
@@ -265,7 +265,7 @@ public final class Archive {
 
     private Iterator<Bytes> abortable(SavedState saved, Consumer<ByteBuffer> early) {
         return new Iterator<>() {
-private final Iterator<Bytes> chunks = SavedCodec.write(saved, this::writeEarly);
+            private final Iterator<Bytes> chunks = SavedCodec.write(saved, this::writeEarly);
             private long workBegan = System.nanoTime();
 
             @Override
@@ -275,19 +275,19 @@ private final Iterator<Bytes> chunks = SavedCodec.write(saved, this::writeEarly)
 
             @Override
             public Bytes next() {
-rest();
-var chunk = chunks.next();
-written.addAndGet(chunk.length());
-return chunk;
-}
+                rest();
+                var chunk = chunks.next();
+                written.addAndGet(chunk.length());
+                return chunk;
+            }
 
-private void writeEarly(ByteBuffer piece) {
-rest();
-written.addAndGet(piece.remaining());
-early.accept(piece);
-}
+            private void writeEarly(ByteBuffer piece) {
+                rest();
+                written.addAndGet(piece.remaining());
+                early.accept(piece);
+            }
 
-private void rest() {
+            private void rest() {
                 // The work includes writing the chunk before.
                 pace.restAfter(System.nanoTime() - workBegan);
                 if (givesUp) {

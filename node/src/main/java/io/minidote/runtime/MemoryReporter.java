@@ -20,8 +20,9 @@ final class MemoryReporter {
 
     void inspected(Status status) {
         hasPeers = status.members().size() > 1;
+        // New transactions may follow each other for ever, and removals must get their turn.
         hasReader =
-                status.openTransactions() > 0
+                status.openTransactions() > 0 && !node.options.memory().isOverdue(System.nanoTime())
                         || !status.states().giving().isEmpty()
                         || status.states().fetching().isPresent();
     }

@@ -35,6 +35,13 @@ class MemoryGuardTest {
     }
 
     @Test
+    void untouchedHeapTakesNoRoom() {
+        var use = new MemoryUse(300 << 20, 400 << 20, 20 << 20, 400 << 20, 100 << 20, 0);
+        guard.reportProcess(use.withTouchedHeap(), false, now);
+        assertThat(guard.isPaused()).isFalse();
+    }
+
+    @Test
     void embeddedNodeNeverWaits() {
         old(400, true);
         assertThat(guard.isPaused()).isFalse();

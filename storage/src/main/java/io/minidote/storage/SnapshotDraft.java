@@ -39,7 +39,7 @@ public final class SnapshotDraft {
                 writer.write(Bytes.owning(new byte[headerBytes]));
             }
             var open = writer;
-open.write(() -> DraftCodec.objects(objects, open::writeEarly));
+            open.write(() -> DraftCodec.objects(objects, open::writeEarly));
             isDropped = false;
         } catch (DiskFull _) {
             drop();

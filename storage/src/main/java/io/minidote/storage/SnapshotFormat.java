@@ -1,14 +1,14 @@
 package io.minidote.storage;
 
-import java.util.function.Supplier;
-import java.io.UncheckedIOException;
-import java.util.Objects;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /// The bytes of a snapshot: a header, chunks, and a footer that counts them.
@@ -43,17 +43,17 @@ final class SnapshotFormat {
 
     /// The checksum of a chunk. It includes its number, so that exchanged chunks are detected.
     private static int checksum(long number, ByteBuffer chunk) {
-var crc = beginChecksum(number);
-crc.update(chunk);
-return (int) crc.getValue();
-}
+        var crc = beginChecksum(number);
+        crc.update(chunk);
+        return (int) crc.getValue();
+    }
 
-private static CRC32C beginChecksum(long number) {
+    private static CRC32C beginChecksum(long number) {
         var crc = new CRC32C();
         for (var shift = 56; shift >= 0; shift -= 8) {
             crc.update((int) (number >>> shift));
         }
-return crc;
+        return crc;
     }
 
     private static int checksum(ByteWriter writer) {
@@ -68,10 +68,10 @@ return crc;
         private long chunks;
         private long payload;
 
-/// The bytes of the next chunk that are written, and their checksum.
-private int early;
+        /// The bytes of the next chunk that are written, and their checksum.
+        private int early;
 
-private CRC32C crc = beginChecksum(0);
+        private CRC32C crc = beginChecksum(0);
 
         Writer(DiskFile file, long logIndex) throws IOException {
             this.file = file;
@@ -125,7 +125,8 @@ private CRC32C crc = beginChecksum(0);
             header.writeInt(length);
             header.writeInt((int) crc.getValue());
             header.writeInt(checksum(header));
-            var whole = ByteBuffer.allocate(CHUNK_HEADER + behindHeader.length()).put(header.toArray());
+            var whole =
+                    ByteBuffer.allocate(CHUNK_HEADER + behindHeader.length()).put(header.toArray());
             behindHeader.copyTo(whole);
             file.write(position, whole.flip());
             position += CHUNK_HEADER + (long) length;

@@ -1,16 +1,16 @@
 package io.minidote.storage;
 
-import java.nio.ByteBuffer;
-import java.util.function.Function;
 import io.minidote.base.Bytes;
 import io.minidote.state.PointInTime;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 
 /// Files from which a replica can start. Each has the state after the first frames of the log.
@@ -46,11 +46,13 @@ public final class Snapshots {
     ///
     /// Throws [DiskFull], and leaves the other snapshots alone, if there is no room.
     public void write(long logIndex, Iterator<Bytes> chunks) throws IOException {
-writeInPieces(logIndex, _ -> chunks);
-}
+        writeInPieces(logIndex, _ -> chunks);
+    }
 
-/// The same for a source that passes the beginnings of long chunks to a consumer, and returns only their rests.
-public void writeInPieces(long logIndex, Function<Consumer<ByteBuffer>, Iterator<Bytes>> source) throws IOException {
+    /// The same for a source that passes the beginnings of long chunks to a consumer, and returns
+    /// only their rests.
+    public void writeInPieces(long logIndex, Function<Consumer<ByteBuffer>, Iterator<Bytes>> source)
+            throws IOException {
         var name = SnapshotFormat.fileName(logIndex);
         var temporary = name + TEMPORARY;
         if (disk.list().contains(temporary)) {
@@ -59,7 +61,7 @@ public void writeInPieces(long logIndex, Function<Consumer<ByteBuffer>, Iterator
         try {
             try (var file = disk.create(temporary, 0)) {
                 var writer = new SnapshotFormat.Writer(file, logIndex);
-var chunks = source.apply(writer::writeEarly);
+                var chunks = source.apply(writer::writeEarly);
                 while (chunks.hasNext()) {
                     writer.write(chunks::next);
                 }

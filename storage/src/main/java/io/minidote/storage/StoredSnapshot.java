@@ -16,7 +16,8 @@ import java.util.concurrent.CompletableFuture;
 public final class StoredSnapshot {
 
     /// A larger chunk is decoded alone, because each takes twice its size meanwhile.
-    private static final long LARGE_CHUNK = Runtime.getRuntime().maxMemory() / 32 / Runtime.getRuntime().availableProcessors();
+    private static final long LARGE_CHUNK =
+            Runtime.getRuntime().maxMemory() / 32 / Runtime.getRuntime().availableProcessors();
 
     private final Disk disk;
     private final String name;
@@ -115,12 +116,13 @@ public final class StoredSnapshot {
             var coming = new ArrayDeque<CompletableFuture<Decoded<List<SavedObjects>>>>();
             var next = next();
             while (next.isPresent() || !coming.isEmpty()) {
-                if (next.isPresent() && coming.size() < (next.get().length() > LARGE_CHUNK ? 1 : ahead)) {
+                if (next.isPresent()
+                        && coming.size() < (next.get().length() > LARGE_CHUNK ? 1 : ahead)) {
                     var chunk = next.get();
                     coming.add(CompletableFuture.supplyAsync(() -> SavedCodec.readObjects(chunk)));
-if (chunk.length() > LARGE_CHUNK) {
-take(coming.remove().join(), reader);
-}
+                    if (chunk.length() > LARGE_CHUNK) {
+                        take(coming.remove().join(), reader);
+                    }
                     next = next();
                 } else {
                     take(coming.remove().join(), reader);

@@ -3,7 +3,6 @@ package io.minidote.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.stream.Stream;
 import io.minidote.base.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -15,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,13 +32,19 @@ class SnapshotsTest {
 
     @Test
     void aChunkMayBeWrittenInPieces() throws IOException {
-        Snapshots.open(disk).writeInPieces(10, early -> Stream.of("a-b-c", "d", "-e-").map(chunk -> {
-            var pieces = chunk.split("-", -1);
-            for (var i = 0; i < pieces.length - 1; i++) {
-                early.accept(Bytes.of(pieces[i]).asBuffer());
-            }
-            return Bytes.of(pieces[pieces.length - 1]);
-        }).iterator());
+        Snapshots.open(disk)
+                .writeInPieces(
+                        10,
+                        early ->
+                                Stream.of("a-b-c", "d", "-e-")
+                                        .map(chunk -> {
+                                            var pieces = chunk.split("-", -1);
+                                            for (var i = 0; i < pieces.length - 1; i++) {
+                                                early.accept(Bytes.of(pieces[i]).asBuffer());
+                                            }
+                                            return Bytes.of(pieces[pieces.length - 1]);
+                                        })
+                                        .iterator());
         assertThat(newest(0)).contains("10 abc d e");
     }
 

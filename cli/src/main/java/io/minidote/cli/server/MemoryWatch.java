@@ -80,16 +80,34 @@ final class MemoryWatch {
                         "the process may exceed its {} MiB of memory: a node needs 512 MiB",
                         plan.total() >> 20);
             }
-            Thread.ofPlatform().daemon().name("minidote-budget").start(() -> measure(heap.get()));
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("minidote-budget")
+                    .start(() -> persist(() -> measure(heap.get())));
         }
-        try {
-            size(heap.get());
-        } catch (InterruptedException _) {
-            // The process ends.
+        persist(() -> size(heap.get()));
+    }
+
+    private interface Task {
+        void run() throws InterruptedException;
+    }
+
+    /// Begins a task again after a failure. Without it, a pause of updates would never end.
+    private static void persist(Task task) {
+        while (true) {
+            try {
+                task.run();
+            } catch (InterruptedException _) {
+                return;
+            } catch (RuntimeException failed) {
+                LOG.warn("the memory could not be measured or sized", failed);
+                LockSupport.parkNanos(Duration.ofSeconds(5).toNanos());
+            }
         }
     }
 
     private void measure(G1Heap heap) {
+        var smallest = Long.parseLong(heap.option("MinHeapSize"));
         while (true) {
             var size = heap.size();
             var resident = ResidentMemory.now();
@@ -101,6 +119,9 @@ final class MemoryWatch {
                             Runtime.getRuntime().maxMemory(),
                             heap.outside(),
                             Transport.bufferBytes());
+            if (use.heap() <= smallest) {
+                use = use.withTouchedHeap();
+            }
             ceiling = use.heapWithin(plan.aim());
             FreeHeap.limitTo(use.heapWithin(plan.aim() + plan.margin()));
             var node = served;
@@ -133,11 +154,8 @@ final class MemoryWatch {
     private void size(G1Heap heap) throws InterruptedException {
         var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         var runtime = ManagementFactory.getRuntimeMXBean();
-        var room =
-                new HeapRoom(
-                        heap,
-                        Long.parseLong(heap.option("MaxNewSize")),
-                        Long.parseLong(heap.option("MinHeapSize")));
+        var smallest = Long.parseLong(heap.option("MinHeapSize"));
+        var room = new HeapRoom(heap, Long.parseLong(heap.option("MaxNewSize")), smallest);
         var free = MemoryGuard.freeHeap(Math.min(Runtime.getRuntime().maxMemory(), plan.aim()));
         var nextLook = 0L;
         var relievedAt = 0L;
@@ -153,7 +171,9 @@ final class MemoryWatch {
                 nextLook = runtime.getUptime() + LOOK_MILLIS;
             }
             var node = served;
-            var isWanted = heap.size() > ceiling || node != null && node.guard().isScarce();
+            var isWanted =
+                    heap.size() > Math.max(ceiling, smallest)
+                            || node != null && node.guard().isScarce();
             // While a reader keeps the memory, collections free little, and take its processor.
             var isUrgent = node != null && node.guard().awaitsCollection();
             if (isUrgent || isWanted && now - relievedAt >= REST_TO_WORK * reliefMillis) {
