@@ -248,6 +248,11 @@ class InstallingPageTest {
     }
 
     private String run(String commands) throws Exception {
+        return run(folder, commands);
+    }
+
+    /// Runs commands with the installed program, and with folders in place of machines.
+    static String run(Path folder, String commands) throws Exception {
         return new Shell(folder)
                 .run(
                         "set -e; PATH='%s/bin':$PATH; export MINIDOTE_JAVA_HOME='%s' MINIDOTE_JAVA_OPTS='%s'\n"

@@ -3,7 +3,7 @@ package io.minidote.migration.importing;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.client.Reply;
-import io.minidote.doors.redis.ingest.Ingest;
+import io.minidote.doors.redis.ingest.ImportBatch;
 import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.migration.load.Capacity;
@@ -176,7 +176,7 @@ final class Pipeline {
 
     private void accept(Sent sent, Reply reply) {
         node.requireRunning(reply);
-        if (reply.failsWith(Ingest.MOVED_ON)) {
+        if (reply.failsWith(ImportBatch.MOVED_ON)) {
             settle();
             throw node.state().token().isEmpty()
                     ? new ImportFailed(

@@ -22,10 +22,13 @@ import java.util.function.BiFunction;
 /// and of two importers only one continues. It evicts no key.
 public final class ImportBatch {
 
+    /// Begins the error for a position that is not the stored one.
+    public static final String MOVED_ON = "POSITION";
+
     /// The reply if the stored position is not the expected one.
     public static final Answer MISPLACED =
             new Answer.Failure(
-                    Ingest.MOVED_ON + " the import has ended, or another importer continues it");
+                    MOVED_ON + " the import has ended, or another importer continues it");
 
     /// The number of keys that one transaction deletes, approximately.
     private static final int CLEARED_KEYS = 256;

@@ -42,9 +42,6 @@ import java.util.function.BiFunction;
 /// no meaning for the node.
 public final class Ingest {
 
-    /// Begins the error for a position that is not the stored one.
-    public static final String MOVED_ON = "POSITION";
-
     /// The texts that are kept with an import.
     public enum Note {
         /// The comparison that the switch asks for.

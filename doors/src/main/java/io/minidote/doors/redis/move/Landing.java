@@ -8,7 +8,6 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.ingest.ImportBatch;
 import io.minidote.doors.redis.ingest.ImportBatch.Stored;
-import io.minidote.doors.redis.ingest.Ingest;
 import io.minidote.doors.redis.move.Replies.Failed;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.move.MoveIntent;
@@ -125,7 +124,7 @@ final class Landing {
         }
         if (number != (last.feed().equals(feed) ? last.number() + 1 : 1)) {
             throw new Failed(
-                    new Answer.Failure(Ingest.MOVED_ON + " this shard lacks earlier batches"));
+                    new Answer.Failure(ImportBatch.MOVED_ON + " this shard lacks earlier batches"));
         }
         if (number == 1) {
             var first = new Position(feed, 0, List.of()).bytes();
