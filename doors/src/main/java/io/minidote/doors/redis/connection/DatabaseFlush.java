@@ -217,9 +217,19 @@ final class DatabaseFlush {
 
     private void soon(Runnable task) {
         try {
-            thread.execute(task);
+            thread.execute(() -> runOrEnd(task));
         } catch (RejectedExecutionException closed) {
             LOG.debug("the door has closed");
+        }
+    }
+
+    /// A flush without an end would keep the invalidations of all later deletions back.
+    private void runOrEnd(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | OutOfMemoryError failed) {
+            LOG.error("a flush has failed", failed);
+            heard(new Response.Refused(failed.toString()), () -> {});
         }
     }
 
