@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.replica.GroupPlan;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
@@ -30,6 +31,7 @@ final class LateLog {
 
     private long last;
     private long term;
+    private boolean hasReplacedMajority;
     private ReplicaId leader;
     private final SortedSet<ReplicaId> voters = new TreeSet<>();
 
@@ -71,7 +73,15 @@ final class LateLog {
         return new GroupStatus(group, term, Optional.of(leader), voters, at.equals(leader));
     }
 
+    /// Whether it has replaced half of its voters at once, and a replica with this clock lacks an
+    /// entry. Only those voters may have had the entry or its dependencies.
+    boolean hasLostEntries(VectorClock clock) {
+        return hasReplacedMajority && clock.get(group) < last;
+    }
+
     private void follow(GroupPlan plan) {
+        hasReplacedMajority |=
+                2 * voters.stream().filter(plan.members()::contains).count() <= voters.size();
         plan.reachable().stream().filter(_ -> voters.size() < VOTERS).forEach(voters::add);
         if (voters.stream().anyMatch(plan.members()::contains)) {
             voters.retainAll(plan.members());

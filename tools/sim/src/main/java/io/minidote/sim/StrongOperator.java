@@ -126,9 +126,7 @@ final class StrongOperator {
                     .strong()
                     .group()
                     .ifPresent(group ->
-                            run.tell(
-                                    new Event.GroupStuck(
-                                            group, run.groups.hasLostMajority(group, members))));
+                            run.tell(new Event.GroupStuck(group, isExcused(group, node, members))));
             rounds = 0;
             restart(node);
             isDone = isChain;
@@ -137,6 +135,12 @@ final class StrongOperator {
                     .filter(each -> !answered.contains(each.self()))
                     .forEach(this::readNewest);
         }
+    }
+
+    private boolean isExcused(ReplicaId group, SimulatedNode node, Set<ReplicaId> members) {
+        var log = run.groups.lateLogs.get(group);
+        return run.groups.hasLostMajority(group, members)
+                || log != null && log.hasLostEntries(node.published().clock());
     }
 
     /// A group without a majority is excused anyway, so a long wait for it would test nothing.
