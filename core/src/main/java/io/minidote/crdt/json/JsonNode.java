@@ -357,6 +357,18 @@ final class JsonNode implements Siblings {
         return node;
     }
 
+    /// The same for the steps of its unstable children.
+    JsonNode attachedToUnstable() {
+        var node = this;
+        if (values.size() > 1) {
+            for (var child :
+                    LeafTree.list(children.pieces(), piece -> !piece.awaited().isEmpty())) {
+                node = node.attach(((JsonNode) child).step);
+            }
+        }
+        return node;
+    }
+
     /// The same for all steps.
     JsonNode attached() {
         var node = this;

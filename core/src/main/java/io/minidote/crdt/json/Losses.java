@@ -161,7 +161,8 @@ public final class Losses {
         if (hasEdits(node)) {
             addEdits(visit);
         }
-        search(visit, node.contestedChildren(), listed);
+        // A hidden object may equal the shown one only because its members have lost, too.
+        search(visit, node.attachedToUnstable().contestedChildren(), listed);
         search(visit, node.hiddenNodes(), listed);
     }
 

@@ -158,6 +158,7 @@ class BrokenValuesTest {
     @Test
     void anUpdateOfADocumentVanishes() {
         checker("no update vanishes")
+                .from(4)
                 .in(index ->
                         SimulationOptions.of(
                                 LongStream.iterate(SimulationOptions.DRAWN_FROM, seed -> seed + 1)
