@@ -125,7 +125,8 @@ final class G1Heap implements HeapRoom.Heap {
     public void mark(long leastSize, long mostSize) throws InterruptedException {
         var marking = Thread.ofPlatform().daemon().name("minidote-mark").start(System::gc);
         do {
-            var used = size() - Runtime.getRuntime().freeMemory();
+            // The heap may grow between the two calls.
+            var used = Math.max(HeapRoom.LEAST_ROOM, size() - Runtime.getRuntime().freeMemory());
             keepFree(
                     freePercent(used, leastSize),
                     Math.max(LEAST_FREE_PERCENT, freePercent(used, mostSize)));

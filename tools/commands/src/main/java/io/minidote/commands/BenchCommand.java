@@ -91,7 +91,7 @@ import picocli.CommandLine.Spec;
             "  minidote bench --quick                  only shows that everything runs",
             "  minidote bench --folder ./results",
             "  minidote bench --markdown docs/performance/results.md",
-            "  minidote bench --curves --markdown docs/performance/results.md",
+            "  minidote bench --curves",
             "  minidote bench --texts automerge-paper.json.gz"
         })
 public final class BenchCommand implements PluginCommand {
