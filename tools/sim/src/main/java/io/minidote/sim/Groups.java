@@ -44,6 +44,12 @@ final class Groups {
     /// Whether one of them has done so.
     private boolean isFoundedByForce;
 
+    private final Set<ReplicaId> lostDisks = new TreeSet<>();
+
+    /// Whether a group with entries has lost the disks of half of its voters. A member that has
+    /// none of these entries then founds another group.
+    private boolean hasLostEntries;
+
     Groups(Run run) {
         this.run = run;
     }
@@ -73,11 +79,24 @@ final class Groups {
                         2 * voters.stream().filter(members::contains).count() <= voters.size());
     }
 
+    void lostDisk(ReplicaId replica) {
+        lostDisks.add(replica);
+        for (var status : latest.values()) {
+            var voters = status.effectiveVoters();
+            hasLostEntries |=
+                    logged.get(status.group()) > 0
+                            && 2 * voters.stream().filter(lostDisks::contains).count()
+                                    >= voters.size();
+        }
+    }
+
     /// See [Decision]. Groups that were founded concurrently share an era: only one of them may
     /// decide anything.
     String era(StrongKeys keys) {
         var isFirst =
-                run.tally.of(Count.GROUP_RESTARTED) + forcedRemovals == 0 && !isFoundedByForce;
+                run.tally.of(Count.GROUP_RESTARTED) + forcedRemovals == 0
+                        && !isFoundedByForce
+                        && !hasLostEntries;
         return keys.group()
                 .map(group ->
                         eras.computeIfAbsent(

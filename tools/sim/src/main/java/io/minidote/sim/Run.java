@@ -33,6 +33,9 @@ final class Run {
     }
 
     void tell(Event event) {
+        if (event instanceof Event.Lost(var replica, _)) {
+            groups.lostDisk(replica);
+        }
         hasFaultyMember |= event instanceof Event.TurnedFaulty;
         for (var checker : checkers) {
             if (!hasFaultyMember || checker.judgesFaultyMembers()) {
