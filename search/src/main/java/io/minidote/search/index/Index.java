@@ -25,8 +25,8 @@ final class Index {
     /// A search that meets this number of changed keys asks for a refresh.
     private static final int MANY = 64;
 
-    /// This number of changed keys is indexed without further delay.
-    private static final int BATCH = 2_048;
+    /// Fewer changed keys are no overload.
+private static final int BATCH = 1_024;
 
     private static final int BYTES_PER_CHANGE = 120;
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -48,7 +48,7 @@ final class Index {
     // The indexer reports these without the lock.
     volatile double progress;
     volatile String trouble = "";
-    volatile long nanosPerKey;
+    volatile long nanosPerKey = 100_000;
     volatile long bytes;
     volatile int documents;
     volatile int failures;
@@ -149,19 +149,17 @@ final class Index {
         return List.copyOf(changes.values());
     }
 
-    boolean isDue() {
+    boolean isDue(long room) {
         return !changes.isEmpty()
                 && (wantsRefresh
-                        || changes.size() >= BATCH
-                        || System.nanoTime() - changedSince >= SECOND);
+                        || exceeds(SECOND / 3, room / 6) || System.nanoTime() - changedSince >= SECOND);
     }
 
     /// Whether the backlog takes over a second, or half of its memory.
     boolean isOverloaded(long room) {
-        return trouble.isEmpty()
-                && changes.size() >= BATCH
-                && (changes.size() * nanosPerKey > SECOND || changedBytes > room / 2);
-    }
+        return trouble.isEmpty() && exceeds(SECOND, room / 2); }
+
+private boolean exceeds(long nanos, long memory) { return changes.size() >= BATCH && changes.size() * nanosPerKey > nanos || changedBytes > memory; }
 
     /// @param written the changes that the reader has
     void refreshed(DirectoryReader newest, long seed, List<Overlay.Change> written)

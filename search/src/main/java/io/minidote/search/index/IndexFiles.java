@@ -1,5 +1,6 @@
 package io.minidote.search.index;
 
+import java.time.Duration;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.Source;
 import java.io.IOException;
@@ -38,7 +39,10 @@ final class IndexFiles {
     /// Indexing stops at this much free space, so that the log can go on.
     private static final long DISK_RESERVE = 128 << 20;
 
-    private static final double MIB = 1 << 20;
+    /// A bulk load counts as running for this long after its latest batch.
+private static final Duration LOAD = Duration.ofSeconds(5);
+
+private static final double MIB = 1 << 20;
     private static final String VERSION = Layout.VERSION + " " + Version.LATEST;
 
     private final Definition definition;
@@ -47,6 +51,7 @@ final class IndexFiles {
     private final Merges merges;
     private final IndexWriter writer;
     private final long seed;
+private long loadBegan;
 
     private IndexFiles(Definition definition, Optional<Path> folder, long cache)
             throws IOException {
@@ -152,24 +157,30 @@ final class IndexFiles {
         writer.getConfig().setRAMBufferSizeMB(Math.clamp(bytes / MIB, 0.25, 32));
     }
 
-    /// @param known the documents so far; it must have the latest one of this key
-    void update(Source source, KeyLookup known) throws IOException {
+    /// Declares that many documents follow.
+void beginLoad() { merges.isLoading = true; loadBegan = System.nanoTime(); }
+
+/// @param known the documents so far
+/// @param isFirst whether this key was certainly not written since `known` was read
+void update(Source source, KeyLookup known, boolean isFirst) throws IOException {
         var fingerprint = KeyDocument.fingerprint(definition, source, seed);
-        if (fingerprint == known.find(source.key()).fingerprint()) {
+        var old = known.find(source.key()).fingerprint();
+if (fingerprint == old) {
             return;
         }
         merges.isIdle = false;
         var key = new Term(Layout.KEY, Layout.term(source.key()));
         if (fingerprint == KeyDocument.ABSENT) {
             writer.deleteDocuments(key);
-        } else {
+        } else if (isFirst && old == KeyDocument.ABSENT) { writer.addDocument(KeyDocument.of(definition, source, fingerprint)); } else {
             writer.updateDocument(key, KeyDocument.of(definition, source, fingerprint));
         }
     }
 
     /// A reader of all updates so far; null if `earlier` is one.
     @Nullable DirectoryReader reopen(@Nullable DirectoryReader earlier) throws IOException {
-        return earlier == null
+        merges.isLoading = merges.isLoading && System.nanoTime() - loadBegan < LOAD.toNanos();
+return earlier == null
                 ? DirectoryReader.open(writer)
                 : DirectoryReader.openIfChanged(earlier, writer);
     }
@@ -181,8 +192,9 @@ final class IndexFiles {
         }
     }
 
-    boolean isMerging() {
-        return writer.hasPendingMerges() || !writer.getMergingSegments().isEmpty();
+    /// Whether a merge runs, or may follow the latest updates.
+boolean isMerging() {
+        return !merges.isIdle || writer.hasPendingMerges() || !writer.getMergingSegments().isEmpty();
     }
 
     void commit() throws IOException {

@@ -9,7 +9,7 @@ import io.minidote.search.schema.Definition;
 /// @param progress of that, from 0 to 1
 /// @param failures the keys that are excluded because of a malformed value
 /// @param backlog the changed keys that the files lack
-/// @param isMerging whether files are merged in the background, which also builds the graphs
+/// @param isMerging whether a merge of files runs or is about to, which also builds the graphs
 /// @param trouble the reason why indexing has stopped; empty if it has not
 public record IndexStatus(
         Bytes bucket,

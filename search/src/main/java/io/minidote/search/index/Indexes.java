@@ -143,7 +143,7 @@ public final class Indexes {
     synchronized void tick() {
         sort();
         overloaded = all.stream().filter(index -> index.isOverloaded(room())).toList();
-        if (all.stream().anyMatch(Index::isDue)) {
+        if (all.stream().anyMatch(index -> index.isDue(room()))) {
             wake();
         }
     }
@@ -179,7 +179,7 @@ public final class Indexes {
                                     memory / 4 / BYTES_PER_OVERLAID / all.size(),
                                     8,
                                     MOST_OVERLAID));
-            if (index.isDue()) {
+            if (index.isDue(room())) {
                 wake();
             }
             if (overlay == null) {
@@ -216,7 +216,7 @@ public final class Indexes {
             }
         }
         all.stream()
-                .filter(Index::isDue)
+                .filter(index -> index.isDue(room()))
                 .forEach(index -> refreshes.computeIfAbsent(index, Index::changes));
         return new Round(view, catalogue, refreshes, served);
     }

@@ -42,7 +42,7 @@ final class Repair {
         for (var key : isWalking ? keysOfData(view) : keysOfFiles()) {
             var source = Source.in(view, bucket, key, index.definition);
             if (isWalking || !source.exists()) {
-                files.update(source, known);
+                files.update(source, known, false);
             }
         }
         index.progress =

@@ -28,7 +28,7 @@ final class Upkeep {
     private static final long COMMIT_EVERY = 60 * SECOND;
     private static final long REPAIR_SLICE = SECOND / 50;
 
-    /// A batch of this size tells the time per key.
+    /// A batch of this size is a bulk load, and tells the time per key.
     private static final int MEASURED = 1_000;
 
     private final Indexes indexes;
@@ -61,9 +61,10 @@ final class Upkeep {
             var began = System.nanoTime();
             var known = new KeyLookup(publish(open, List.of()));
             open.limitBuffer(indexes.memory / 8);
+if (changes.size() >= MEASURED) { open.beginLoad(); }
             for (var change : changes) {
                 open.update(
-                        Source.in(view, index.name.bucket(), change.key, index.definition), known);
+                        Source.in(view, index.name.bucket(), change.key, index.definition), known, true);
             }
             publish(open, changes);
             written = System.nanoTime();
@@ -102,6 +103,7 @@ final class Upkeep {
                 return false;
             }
             open.limitBuffer(buffer);
+open.beginLoad();
             return repair(running, open);
         } catch (IOException | RuntimeException | VirtualMachineError failed) {
             fail(failed);

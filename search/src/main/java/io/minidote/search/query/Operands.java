@@ -106,7 +106,7 @@ final class Operands {
         var token = in.peek();
         var text = Words.lower(term());
         if (token.kind() != Kind.QUOTED || token.isPattern() || text.isEmpty()) {
-            return isStopWord(token) ? null : word(texts(scope), text, token.shape());
+            return isStopWord(token) ? null : word(token, texts(scope), text, token.shape());
         }
         var words = new ArrayList<String>();
         var splitter = new Words.Splitter(token.text(), options.stopWords);
@@ -117,7 +117,13 @@ final class Operands {
         return words.isEmpty() ? null : new Clause.Phrase(texts(scope), words);
     }
 
-    private static Clause word(List<Attribute> fields, String text, Clause.Shape shape) {
+    /// Redis removes escapes from parameters too, so some clients add them. Others mean the backslash.
+private static Clause word(Tokens.Token token, List<Attribute> fields, String text, Clause.Shape shape) {
+var plain = token.kind() == Kind.PARAMETER && shape != Clause.Shape.WILDCARD ? Words.unescape(text) : text;
+return plain.equals(text) ? word(fields, text, shape) : new Clause.Or(List.of(word(fields, text, shape), word(fields, plain, shape)));
+}
+
+private static Clause word(List<Attribute> fields, String text, Clause.Shape shape) {
         var isAffix =
                 shape == Clause.Shape.PREFIX
                         || shape == Clause.Shape.SUFFIX
@@ -159,8 +165,7 @@ final class Operands {
             }
             if (field != null && field.isIndexedAs(Attribute.Type.TAG)) {
                 tags.add(
-                        word(
-                                List.of(field),
+                        word(first, List.of(field),
                                 field.tag(text.toString()),
                                 first.isPattern() ? first.shape() : Clause.Shape.EXACT));
             }

@@ -1,5 +1,6 @@
 package io.minidote.search.query;
 
+import java.util.HashSet;
 import io.minidote.base.Bytes;
 import io.minidote.search.schema.Arguments;
 import io.minidote.search.schema.Column;
@@ -113,15 +114,22 @@ public final class SearchRequest {
                         selection.distances().stream()
                                 .map(each -> Objects.requireNonNull(each.name())),
                         Stream.ofNullable(sortBy))
-                .forEach(name -> columns.put(name, Column.of(definition, name, name)));
+                .forEach(name -> columns.put(name, leading(definition, name)));
         if (returned != null) {
             columns.keySet().retainAll(returned.stream().map(Column::name).toList());
-            returned.forEach(column -> columns.put(column.name(), column));
+            var named = new HashSet<Bytes>();
+for (var column : returned) { if (named.add(column.name())) { columns.put(column.name(), column); } }
         }
         return new Projection(List.copyOf(columns.values()), returned == null);
     }
 
-    /// Ties go by key, so that all replicas return the same pages.
+    /// A field of a hash keeps its stored text. Under another name it shows the sorted value.
+private static Column leading(Definition definition, Bytes name) {
+var field = definition.attribute(name);
+return field == null || field.path() == null && field.identifier().equals(name) ? new Column(name, name, null, Column.Form.STORED) : Column.sorted(field);
+}
+
+/// Ties go by key, so that all replicas return the same pages.
     public Comparator<Row> order() {
         if (sortBy == null) {
             return selection.nearest() != null

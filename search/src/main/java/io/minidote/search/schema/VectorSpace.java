@@ -97,7 +97,8 @@ public record VectorSpace(
         }
         var in = blob.asBuffer().order(ByteOrder.LITTLE_ENDIAN);
         var vector = new float[dimensions];
-        for (var i = 0; i < dimensions; i++) {
+if (element == Element.FLOAT32) { in.asFloatBuffer().get(vector); return normalize(vector); }
+for (var i = 0; i < dimensions; i++) {
             vector[i] =
                     switch (element) {
                         case FLOAT32 -> in.getFloat();
@@ -134,11 +135,12 @@ public record VectorSpace(
         for (double each : vector) {
             square += each * each;
         }
-        if (!(square < Float.MAX_VALUE / 8)) {
+        // A product that overflows may be no number, and then has no order.
+if (!Double.isFinite(square) || metric == Metric.IP && square > Float.MAX_VALUE) {
             throw SearchException.invalid(
                     "Invalid vector: an element is not a number, or too large");
         }
-        var length = (float) Math.sqrt(square);
+        var length = (float) Math.min(Float.MAX_VALUE, Math.sqrt(square));
         if (metric == Metric.COSINE && length > 0) {
             for (var i = 0; i < vector.length; i++) {
                 vector[i] /= length;

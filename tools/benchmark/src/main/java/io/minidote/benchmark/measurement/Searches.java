@@ -1,5 +1,6 @@
 package io.minidote.benchmark.measurement;
 
+import java.util.stream.Stream;
 import io.minidote.benchmark.report.Quantity;
 import io.minidote.benchmark.report.Row;
 import io.minidote.benchmark.report.Target;
@@ -217,14 +218,20 @@ public record Searches() implements Measurement {
                 Thread.sleep(QUIET);
                 threads.lap();
                 compiling += threads.compiling();
-                if (used(system) - earlier < QUIET.toNanos() / 10) {
+                if (used(system) - earlier < QUIET.toNanos() / 10 && !isBusy(system, definition.get(1))) {
                     break;
                 }
             }
             return used(system) - before - compiling;
         }
 
-        /// Unlike [ProcessorTime], this includes threads that have ended, as those of merges do.
+        /// On a busy machine, background work may get less than a tenth of a processor.
+private static boolean isBusy(Started system, String index) throws IOException {
+var info = call(system, List.of("FT.INFO", index)).many();
+return Stream.of("indexing", "backlog", "merging").mapToInt(name -> info.indexOf(new Reply.Text(name))).anyMatch(at -> at >= 0 && info.get(at + 1) instanceof Reply.Number(var value) && value > 0);
+}
+
+/// Unlike [ProcessorTime], this includes threads that have ended, as those of merges do.
         private static long used(Started system) {
             return ProcessHandle.of(system.pids().getFirst())
                     .flatMap(process -> process.info().totalCpuDuration())
