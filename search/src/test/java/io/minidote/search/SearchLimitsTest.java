@@ -142,4 +142,12 @@ class SearchLimitsTest {
         await().atMost(Duration.ofMinutes(1)).until(indexes);
         assertThat(site.call("FT.SEARCH j * LIMIT 0 0")).isEqualTo("[2]");
     }
+
+    @Test
+    void longParametersAndTextsAreRefused() throws IOException {
+        assertThat(site.call("FT.SEARCH i $p|$p DIALECT 2 PARAMS 2 p " + "x".repeat(600_000)))
+                .startsWith("-Syntax error at offset 3 near p: a query has at most 1 MiB");
+        site.call("HSET k w " + "x".repeat(5 << 20));
+        assertThat(site.call("FT.INFO i")).contains("num_docs 0 ", "at most 4 MiB of indexed text");
+    }
 }

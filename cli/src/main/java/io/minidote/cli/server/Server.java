@@ -417,7 +417,7 @@ public final class Server implements AutoCloseable {
         http.close();
         security.close();
         door.close();
-        SearchService.of(node).close();
+        SearchService.running(node).ifPresent(SearchService::close);
         node.close();
     }
 }

@@ -26,7 +26,7 @@ final class Index {
     private static final int MANY = 64;
 
     /// Fewer changed keys are no overload.
-private static final int BATCH = 1_024;
+    private static final int BATCH = 1_024;
 
     private static final int BYTES_PER_CHANGE = 120;
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -152,14 +152,19 @@ private static final int BATCH = 1_024;
     boolean isDue(long room) {
         return !changes.isEmpty()
                 && (wantsRefresh
-                        || exceeds(SECOND / 3, room / 6) || System.nanoTime() - changedSince >= SECOND);
+                        || exceeds(SECOND / 3, room / 6)
+                        || System.nanoTime() - changedSince >= SECOND);
     }
 
     /// Whether the backlog takes over a second, or half of its memory.
     boolean isOverloaded(long room) {
-        return trouble.isEmpty() && exceeds(SECOND, room / 2); }
+        return trouble.isEmpty() && exceeds(SECOND, room / 2);
+    }
 
-private boolean exceeds(long nanos, long memory) { return changes.size() >= BATCH && changes.size() * nanosPerKey > nanos || changedBytes > memory; }
+    private boolean exceeds(long nanos, long memory) {
+        return changes.size() >= BATCH && changes.size() * nanosPerKey > nanos
+                || changedBytes > memory;
+    }
 
     /// @param written the changes that the reader has
     void refreshed(DirectoryReader newest, long seed, List<Overlay.Change> written)

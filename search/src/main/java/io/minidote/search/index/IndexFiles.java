@@ -1,12 +1,12 @@
 package io.minidote.search.index;
 
-import java.time.Duration;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.Source;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.lucene.index.ConcurrentMergeScheduler;
@@ -40,9 +40,9 @@ final class IndexFiles {
     private static final long DISK_RESERVE = 128 << 20;
 
     /// A bulk load counts as running for this long after its latest batch.
-private static final Duration LOAD = Duration.ofSeconds(5);
+    private static final Duration LOAD = Duration.ofSeconds(5);
 
-private static final double MIB = 1 << 20;
+    private static final double MIB = 1 << 20;
     private static final String VERSION = Layout.VERSION + " " + Version.LATEST;
 
     private final Definition definition;
@@ -51,7 +51,7 @@ private static final double MIB = 1 << 20;
     private final Merges merges;
     private final IndexWriter writer;
     private final long seed;
-private long loadBegan;
+    private long loadBegan;
 
     private IndexFiles(Definition definition, Optional<Path> folder, long cache)
             throws IOException {
@@ -158,21 +158,26 @@ private long loadBegan;
     }
 
     /// Declares that many documents follow.
-void beginLoad() { merges.isLoading = true; loadBegan = System.nanoTime(); }
+    void beginLoad() {
+        merges.isLoading = true;
+        loadBegan = System.nanoTime();
+    }
 
-/// @param known the documents so far
-/// @param isFirst whether this key was certainly not written since `known` was read
-void update(Source source, KeyLookup known, boolean isFirst) throws IOException {
+    /// @param known the documents so far
+    /// @param isFirst whether this key was certainly not written since `known` was read
+    void update(Source source, KeyLookup known, boolean isFirst) throws IOException {
         var fingerprint = KeyDocument.fingerprint(definition, source, seed);
         var old = known.find(source.key()).fingerprint();
-if (fingerprint == old) {
+        if (fingerprint == old) {
             return;
         }
         merges.isIdle = false;
         var key = new Term(Layout.KEY, Layout.term(source.key()));
         if (fingerprint == KeyDocument.ABSENT) {
             writer.deleteDocuments(key);
-        } else if (isFirst && old == KeyDocument.ABSENT) { writer.addDocument(KeyDocument.of(definition, source, fingerprint)); } else {
+        } else if (isFirst && old == KeyDocument.ABSENT) {
+            writer.addDocument(KeyDocument.of(definition, source, fingerprint));
+        } else {
             writer.updateDocument(key, KeyDocument.of(definition, source, fingerprint));
         }
     }
@@ -180,7 +185,7 @@ if (fingerprint == old) {
     /// A reader of all updates so far; null if `earlier` is one.
     @Nullable DirectoryReader reopen(@Nullable DirectoryReader earlier) throws IOException {
         merges.isLoading = merges.isLoading && System.nanoTime() - loadBegan < LOAD.toNanos();
-return earlier == null
+        return earlier == null
                 ? DirectoryReader.open(writer)
                 : DirectoryReader.openIfChanged(earlier, writer);
     }
@@ -193,8 +198,10 @@ return earlier == null
     }
 
     /// Whether a merge runs, or may follow the latest updates.
-boolean isMerging() {
-        return !merges.isIdle || writer.hasPendingMerges() || !writer.getMergingSegments().isEmpty();
+    boolean isMerging() {
+        return !merges.isIdle
+                || writer.hasPendingMerges()
+                || !writer.getMergingSegments().isEmpty();
     }
 
     void commit() throws IOException {

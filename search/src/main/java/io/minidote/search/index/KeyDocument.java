@@ -36,9 +36,13 @@ final class KeyDocument {
 
     private static final int MOST_VALUES = 100_000;
 
+    /// Lucene buffers a whole document, in about ten times its size.
+    private static final int MOST_BYTES = 4 << 20;
+
     private final Definition definition;
     private final Source source;
     private final List<Field> fields = new ArrayList<>();
+    private long bytes;
 
     private KeyDocument(Definition definition, Source source) {
         this.definition = definition;
@@ -143,6 +147,15 @@ final class KeyDocument {
     private void add(Attribute attribute, List<Bytes> values) {
         if (values.isEmpty()) {
             return;
+        }
+        for (var value : values) {
+            bytes += value.length();
+        }
+        if (bytes > MOST_BYTES) {
+            throw SearchException.invalid("A document has at most 4 MiB of indexed text");
+        }
+        if (fields.size() > MOST_VALUES) {
+            throw tooManyValues();
         }
         switch (attribute.type()) {
             case TEXT -> addText(attribute, values);

@@ -61,10 +61,14 @@ final class Upkeep {
             var began = System.nanoTime();
             var known = new KeyLookup(publish(open, List.of()));
             open.limitBuffer(indexes.memory / 8);
-if (changes.size() >= MEASURED) { open.beginLoad(); }
+            if (changes.size() >= MEASURED) {
+                open.beginLoad();
+            }
             for (var change : changes) {
                 open.update(
-                        Source.in(view, index.name.bucket(), change.key, index.definition), known, true);
+                        Source.in(view, index.name.bucket(), change.key, index.definition),
+                        known,
+                        true);
             }
             publish(open, changes);
             written = System.nanoTime();
@@ -103,7 +107,7 @@ if (changes.size() >= MEASURED) { open.beginLoad(); }
                 return false;
             }
             open.limitBuffer(buffer);
-open.beginLoad();
+            open.beginLoad();
             return repair(running, open);
         } catch (IOException | RuntimeException | VirtualMachineError failed) {
             fail(failed);

@@ -20,10 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class Operands {
 
     static final int MOST_CLAUSES = 4_096;
+    private static final int MOST_PARAMETER_BYTES = 1 << 20;
 
     private final Tokens in;
     private final QueryOptions options;
     private int clauses;
+    private long parameterBytes;
 
     Operands(Tokens in, QueryOptions options) {
         this.in = in;
@@ -48,7 +50,13 @@ final class Operands {
         if (in.peek().kind() != Kind.PARAMETER) {
             throw in.error("");
         }
-        return options.parameter(in.next().name());
+        var value = options.parameter(in.peek().name());
+        parameterBytes += value.length();
+        if (parameterBytes > MOST_PARAMETER_BYTES) {
+            throw in.error("a query has at most 1 MiB of parameters, counting each use");
+        }
+        in.next();
+        return value;
     }
 
     private String term() {
@@ -117,13 +125,20 @@ final class Operands {
         return words.isEmpty() ? null : new Clause.Phrase(texts(scope), words);
     }
 
-    /// Redis removes escapes from parameters too, so some clients add them. Others mean the backslash.
-private static Clause word(Tokens.Token token, List<Attribute> fields, String text, Clause.Shape shape) {
-var plain = token.kind() == Kind.PARAMETER && shape != Clause.Shape.WILDCARD ? Words.unescape(text) : text;
-return plain.equals(text) ? word(fields, text, shape) : new Clause.Or(List.of(word(fields, text, shape), word(fields, plain, shape)));
-}
+    /// Redis removes escapes from parameters too, so some clients add them. Others mean the
+    /// backslash.
+    private static Clause word(
+            Tokens.Token token, List<Attribute> fields, String text, Clause.Shape shape) {
+        var plain =
+                token.kind() == Kind.PARAMETER && shape != Clause.Shape.WILDCARD
+                        ? Words.unescape(text)
+                        : text;
+        return plain.equals(text)
+                ? word(fields, text, shape)
+                : new Clause.Or(List.of(word(fields, text, shape), word(fields, plain, shape)));
+    }
 
-private static Clause word(List<Attribute> fields, String text, Clause.Shape shape) {
+    private static Clause word(List<Attribute> fields, String text, Clause.Shape shape) {
         var isAffix =
                 shape == Clause.Shape.PREFIX
                         || shape == Clause.Shape.SUFFIX
@@ -165,7 +180,9 @@ private static Clause word(List<Attribute> fields, String text, Clause.Shape sha
             }
             if (field != null && field.isIndexedAs(Attribute.Type.TAG)) {
                 tags.add(
-                        word(first, List.of(field),
+                        word(
+                                first,
+                                List.of(field),
                                 field.tag(text.toString()),
                                 first.isPattern() ? first.shape() : Clause.Shape.EXACT));
             }

@@ -1,6 +1,5 @@
 package io.minidote.search.query;
 
-import java.util.HashSet;
 import io.minidote.base.Bytes;
 import io.minidote.search.schema.Arguments;
 import io.minidote.search.schema.Column;
@@ -9,6 +8,7 @@ import io.minidote.search.schema.GeoPoint;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.schema.Value;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -118,18 +118,24 @@ public final class SearchRequest {
         if (returned != null) {
             columns.keySet().retainAll(returned.stream().map(Column::name).toList());
             var named = new HashSet<Bytes>();
-for (var column : returned) { if (named.add(column.name())) { columns.put(column.name(), column); } }
+            for (var column : returned) {
+                if (named.add(column.name())) {
+                    columns.put(column.name(), column);
+                }
+            }
         }
         return new Projection(List.copyOf(columns.values()), returned == null);
     }
 
     /// A field of a hash keeps its stored text. Under another name it shows the sorted value.
-private static Column leading(Definition definition, Bytes name) {
-var field = definition.attribute(name);
-return field == null || field.path() == null && field.identifier().equals(name) ? new Column(name, name, null, Column.Form.STORED) : Column.sorted(field);
-}
+    private static Column leading(Definition definition, Bytes name) {
+        var field = definition.attribute(name);
+        return field == null || field.path() == null && field.identifier().equals(name)
+                ? new Column(name, name, null, Column.Form.STORED)
+                : Column.sorted(field);
+    }
 
-/// Ties go by key, so that all replicas return the same pages.
+    /// Ties go by key, so that all replicas return the same pages.
     public Comparator<Row> order() {
         if (sortBy == null) {
             return selection.nearest() != null

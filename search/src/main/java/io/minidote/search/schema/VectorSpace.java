@@ -97,8 +97,11 @@ public record VectorSpace(
         }
         var in = blob.asBuffer().order(ByteOrder.LITTLE_ENDIAN);
         var vector = new float[dimensions];
-if (element == Element.FLOAT32) { in.asFloatBuffer().get(vector); return normalize(vector); }
-for (var i = 0; i < dimensions; i++) {
+        if (element == Element.FLOAT32) {
+            in.asFloatBuffer().get(vector);
+            return normalize(vector);
+        }
+        for (var i = 0; i < dimensions; i++) {
             vector[i] =
                     switch (element) {
                         case FLOAT32 -> in.getFloat();
@@ -136,7 +139,7 @@ for (var i = 0; i < dimensions; i++) {
             square += each * each;
         }
         // A product that overflows may be no number, and then has no order.
-if (!Double.isFinite(square) || metric == Metric.IP && square > Float.MAX_VALUE) {
+        if (!Double.isFinite(square) || metric == Metric.IP && square > Float.MAX_VALUE) {
             throw SearchException.invalid(
                     "Invalid vector: an element is not a number, or too large");
         }

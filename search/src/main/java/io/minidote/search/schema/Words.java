@@ -38,9 +38,15 @@ public final class Words {
     /// Maps each character alone, so that the prefix of a word stays its prefix.
     public static String lower(String text) {
         var same = 0;
-while (same < text.length() && text.charAt(same) < 128 && !Character.isUpperCase(text.charAt(same))) { same++; }
-if (same == text.length()) { return text; }
-var lower = new StringBuilder(text.length());
+        while (same < text.length()
+                && text.charAt(same) < 128
+                && !Character.isUpperCase(text.charAt(same))) {
+            same++;
+        }
+        if (same == text.length()) {
+            return text;
+        }
+        var lower = new StringBuilder(text.length());
         for (var i = 0; i < text.length(); ) {
             var letter = text.codePointAt(i);
             i += Character.charCount(letter);

@@ -95,7 +95,9 @@ public final class SearchService implements AutoCloseable {
                         node,
                         _ -> {
                             var made = new SearchService(node);
-                            node.journal().readBy(made.indexer::start);
+                            if (!node.ended().isDone()) {
+                                node.journal().readBy(made.indexer::start);
+                            }
                             return made;
                         });
         var _ =

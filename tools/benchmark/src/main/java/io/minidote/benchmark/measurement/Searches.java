@@ -1,6 +1,5 @@
 package io.minidote.benchmark.measurement;
 
-import java.util.stream.Stream;
 import io.minidote.benchmark.report.Quantity;
 import io.minidote.benchmark.report.Row;
 import io.minidote.benchmark.report.Target;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// The processor time of indexing and searching at one node, beside the peers that have
 /// `FT.SEARCH`.
@@ -218,7 +218,8 @@ public record Searches() implements Measurement {
                 Thread.sleep(QUIET);
                 threads.lap();
                 compiling += threads.compiling();
-                if (used(system) - earlier < QUIET.toNanos() / 10 && !isBusy(system, definition.get(1))) {
+                if (used(system) - earlier < QUIET.toNanos() / 10
+                        && !isBusy(system, definition.get(1))) {
                     break;
                 }
             }
@@ -226,12 +227,17 @@ public record Searches() implements Measurement {
         }
 
         /// On a busy machine, background work may get less than a tenth of a processor.
-private static boolean isBusy(Started system, String index) throws IOException {
-var info = call(system, List.of("FT.INFO", index)).many();
-return Stream.of("indexing", "backlog", "merging").mapToInt(name -> info.indexOf(new Reply.Text(name))).anyMatch(at -> at >= 0 && info.get(at + 1) instanceof Reply.Number(var value) && value > 0);
-}
+        private static boolean isBusy(Started system, String index) throws IOException {
+            var info = call(system, List.of("FT.INFO", index)).many();
+            return Stream.of("indexing", "backlog", "merging")
+                    .mapToInt(name -> info.indexOf(new Reply.Text(name)))
+                    .anyMatch(at ->
+                            at >= 0
+                                    && info.get(at + 1) instanceof Reply.Number(var value)
+                                    && value > 0);
+        }
 
-/// Unlike [ProcessorTime], this includes threads that have ended, as those of merges do.
+        /// Unlike [ProcessorTime], this includes threads that have ended, as those of merges do.
         private static long used(Started system) {
             return ProcessHandle.of(system.pids().getFirst())
                     .flatMap(process -> process.info().totalCpuDuration())
