@@ -11,8 +11,12 @@ import java.util.function.LongSupplier;
 /// cost nothing.
 final class Handshakes {
 
-    /// The time for new handshakes between two reads of the sockets.
+    /// The least time for new handshakes between two reads of the sockets.
     static final Duration SLICE = Duration.ofMillis(2);
+
+    /// Up to this time, handshakes get as much as the reads before them took. Otherwise a slow
+    /// machine would do little but accept and close the connections of a crowd.
+    private static final Duration LONGEST_SLICE = Duration.ofMillis(50);
 
     /// When the oldest has waited this long, the newest comes first. Otherwise each client of a
     /// crowd would get its turn just before it gives up.
@@ -25,6 +29,7 @@ final class Handshakes {
     private final SequencedMap<Runnable, Long> waiting = new LinkedHashMap<>();
 
     private boolean isScheduled;
+    private long scheduledAt;
 
     /// @param afterReads runs a task when the event loop has read its sockets again
     Handshakes(Executor afterReads, LongSupplier nanos) {
@@ -44,15 +49,15 @@ final class Handshakes {
     private void schedule() {
         if (!isScheduled && !waiting.isEmpty()) {
             isScheduled = true;
+            scheduledAt = nanos.getAsLong();
             afterReads.execute(this::beginSome);
         }
     }
 
     private void beginSome() {
         var began = nanos.getAsLong();
-        for (var now = began;
-                !waiting.isEmpty() && now - began < SLICE.toNanos();
-                now = nanos.getAsLong()) {
+        var slice = Math.clamp(began - scheduledAt, SLICE.toNanos(), LONGEST_SLICE.toNanos());
+        for (var now = began; !waiting.isEmpty() && now - began < slice; now = nanos.getAsLong()) {
             var isCrowded = now - waiting.firstEntry().getValue() > CROWDED.toNanos();
             (isCrowded ? waiting.pollLastEntry() : waiting.pollFirstEntry()).getKey().run();
         }

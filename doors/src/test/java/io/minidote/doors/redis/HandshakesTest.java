@@ -41,6 +41,14 @@ class HandshakesTest {
     }
 
     @Test
+    void handshakesGetAsMuchTimeAsTheReads() {
+        List.of("a", "b", "c", "d", "e").forEach(this::add);
+        now += 2 * Handshakes.SLICE.toNanos();
+        loop.remove().run();
+        assertThat(begun).containsExactly("a", "b", "c", "d");
+    }
+
+    @Test
     void newestOfACrowdComesFirst() {
         add("old");
         now += Handshakes.CROWDED.toNanos() + 1;
