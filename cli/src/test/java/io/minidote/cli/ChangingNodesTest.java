@@ -78,7 +78,7 @@ class ChangingNodesTest {
                         "http.port",
                         "" + ports.get(2 + index),
                         "found",
-                        "" + nodes.isEmpty(),
+                        "" + (index == 0),
                         "shutdown.timeout",
                         "2 min",
                         "connect.hand-back",
@@ -154,6 +154,36 @@ class ChangingNodesTest {
             assertThat(ask(back, "EXISTS", "stays").number()).isEqualTo(1);
             assertThat(get(1, "/metrics").body())
                     .contains("minidote_failover_waits_expired_total{wait=\"catch-up\"} 0");
+        }
+    }
+
+    @Test
+    void anUpgradedNodeWaitsForOneOfTheEarlierRelease() throws Exception {
+        var build =
+                new Surroundings(List.of(), Optional.of(Released.FOURTH.requireJar().toString()));
+        var place = LocalCluster.place(folder, "n0", ports.get(4), ports.get(0));
+        var earlier =
+                NodeProcess.start(
+                        place, build, 4, List.of("--nodes", members, "--found", "--http-port=off"));
+        try {
+            earlier.awaitServing(SOON);
+            try (var there = earlier.connect(SOON)) {
+                try (var upgraded = start(1);
+                        var client = upgraded.connect()) {
+                    setLate(client, "drained", "1");
+                }
+                assertThat(there.call("EXISTS", "drained").number()).isOne();
+
+                setLate(there, "missed", "1");
+                var back = start(1);
+                assertThat(ask(back, "DEL", "missed").number()).isOne();
+                assertThat(back.server().node().failover().expired()).containsEntry("catch-up", 0L);
+
+                there.call("SET", "recent", "1");
+                assertThat(ask(back, "EXISTS", "recent").number()).isOne();
+            }
+        } finally {
+            earlier.kill();
         }
     }
 
