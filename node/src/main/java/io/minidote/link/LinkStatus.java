@@ -1,6 +1,5 @@
 package io.minidote.link;
 
-import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -20,15 +19,6 @@ public record LinkStatus(
     public LinkStatus {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
         refusals = Collections.unmodifiableSortedMap(new TreeMap<>(refusals));
-    }
-
-    /// The round trip to the nearest connected peer; zero if it is unknown.
-    public Duration shortestRoundTrip() {
-        return peers.values().stream()
-                .filter(Peer::connected)
-                .map(peer -> peer.line().roundTrip().orElse(Duration.ZERO))
-                .min(Duration::compareTo)
-                .orElse(Duration.ZERO);
     }
 
     /// @param connected the last hint given about this peer

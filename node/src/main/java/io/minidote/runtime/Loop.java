@@ -202,7 +202,6 @@ public final class Loop implements Runnable {
 
     private boolean mayRest() {
         return !pacing.expectsClients(System.nanoTime())
-                && pacing.pauseNanos() == 0
                 && !node.strong.group().isRunning()
                 && !node.options.memory().isScarce()
                 && node.incarnation().replica().isIdle(REST);

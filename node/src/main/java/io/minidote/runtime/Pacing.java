@@ -9,9 +9,8 @@ import java.util.List;
 ///
 /// Each message costs both nodes system calls and a wake-up, and the receiver a turn with a sync.
 /// So while many clients write here and peers write too, the transactions of a few turns leave
-/// together, and messages of peers join the next turn of clients. A steady flow of transactions to
-/// distant peers waits, too, for a small part of its way. Otherwise nothing waits: a node with time
-/// to spare would only show updates later.
+/// together, and messages of peers join the next turn of clients. Otherwise nothing waits: a node
+/// with time to spare would only show updates later.
 ///
 /// Times are those of [System#nanoTime].
 final class Pacing {
@@ -27,22 +26,11 @@ final class Pacing {
     /// pipeline counts once.
     private static final int MANY_REQUESTS = 4;
 
-    /// A peer is distant from this round trip on.
-    private static final Duration DISTANT = Duration.ofMillis(20);
-
-    /// The pause for distant peers is this part of the round trip.
-    private static final int PAUSES_IN_ROUND_TRIP = 6;
-
     private volatile long clientsExpectedUntil;
 
     // Only the thread that takes a turn uses the rest.
 
-    /// The pause of a busy node, and that of a steady flow to distant peers; otherwise 0.
     private long pauseNanos;
-
-    private long steadyNanos;
-
-    private Duration roundTrip = Duration.ZERO;
 
     /// Until then messages don't wait for clients, because clients wait for messages: for strong
     /// keys, or for copies.
@@ -75,12 +63,7 @@ final class Pacing {
 
     /// The pause between two pushes of own transactions to the peers.
     long pauseNanos() {
-        return Math.max(pauseNanos, steadyNanos);
-    }
-
-    /// Sets the round trip to the nearest peer.
-    void nearestPeer(Duration roundTrip) {
-        this.roundTrip = roundTrip;
+        return pauseNanos;
     }
 
     /// A client waits for messages, so the next ones must not wait for clients.
@@ -136,9 +119,6 @@ final class Pacing {
                 isBusy(period)
                         ? Math.min(TURNS_TOGETHER * period / turnsOfClients, LONGEST_PAUSE_NANOS)
                         : 0;
-        var affordable = Math.min(roundTrip.toNanos() / PAUSES_IN_ROUND_TRIP, LONGEST_PAUSE_NANOS);
-        var isSteady = affordable * turnsOfClients >= 2 * period;
-        steadyNanos = isSteady && roundTrip.compareTo(DISTANT) >= 0 ? affordable : 0;
 
         decidedAt = now;
         nanosInTurns = 0;

@@ -228,7 +228,6 @@ final class Turns {
 
     private void inspected(Status seen) {
         memory.inspected(seen);
-        node.link.ifPresent(link -> pacing.nearestPeer(link.status().shortestRoundTrip()));
         node.writer.noteMemory(seen.memory().used());
         capacities.tell(
                 node.clock.now(),

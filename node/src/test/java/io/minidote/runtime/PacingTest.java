@@ -10,7 +10,6 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -75,19 +74,6 @@ class PacingTest {
     @Test
     void nothingWaitsWithTimeToSpare() {
         turns(MILLI, MILLI / 5, 10, UPDATES);
-        assertNothingWaits();
-    }
-
-    @Test
-    void onlyASteadyFlowToDistantPeersSharesMessages() {
-        pacing.nearestPeer(Duration.ofMillis(60));
-        turns(2 * MILLI, MILLI / 5, 1, UPDATES);
-        assertThat(pacing.pauseNanos()).isEqualTo(10 * MILLI);
-        assertThat(pacing.expectsClients(now)).isFalse();
-        turns(8 * MILLI, MILLI / 5, 1, UPDATES);
-        assertNothingWaits();
-        pacing.nearestPeer(Duration.ofMillis(19));
-        turns(MILLI, MILLI / 5, 1, UPDATES);
         assertNothingWaits();
     }
 
