@@ -170,4 +170,22 @@ class ReplicatedSearchTest {
                 .isInstanceOf(NotDone.Refused.class)
                 .hasMessage("items: no such index");
     }
+
+    @Test
+    void strongKeysAreFoundUntilTheyExpireOrAreDropped() throws IOException {
+        sites.getFirst().database.makeStrong("0", "seat:*");
+        call(0, "FT.CREATE i SCHEMA owner TAG");
+        call(0, "HSET plain owner ann");
+        heal();
+        for (var site = 0; site < sites.size(); site++) {
+            assertThat(call(site, "HSETNX seat:" + site + " owner ann")).isEqualTo("1");
+            assertThat(call(site, "FT.SEARCH i @owner:{ann} LIMIT 0 0"))
+                    .isEqualTo("[" + (site + 2) + "]");
+        }
+        assertThat(call(1, "PEXPIRE seat:0 100")).isEqualTo("1");
+        await().atMost(Duration.ofMinutes(1)).until(() -> call(1, "EXISTS seat:0").equals("0"));
+        assertThat(call(1, "FT.SEARCH i * NOCONTENT")).isEqualTo("[3 plain seat:1 seat:2]");
+        assertThat(call(1, "FT.DROPINDEX i DD")).isEqualTo("OK");
+        assertThat(call(1, "KEYS *")).isEqualTo("[]");
+    }
 }

@@ -13,6 +13,8 @@ import org.apache.lucene.index.BinaryDocValues;
 import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.LeafReader;
 import org.apache.lucene.index.NumericDocValues;
+import org.apache.lucene.index.SortedNumericDocValues;
+import org.apache.lucene.util.NumericUtils;
 import org.jspecify.annotations.Nullable;
 
 /// The current match in one leaf. It reads values only when they are needed, because most matches
@@ -25,6 +27,7 @@ final class Hit {
     private final LeafValues values;
     private @Nullable NumericDocValues factors;
     private @Nullable NumericDocValues numbers;
+    private @Nullable SortedNumericDocValues single;
     private @Nullable BinaryDocValues texts;
     private int document;
     private double score;
@@ -70,8 +73,12 @@ final class Hit {
         if (field.type() == Attribute.Type.NUMERIC) {
             numbers =
                     numbers == null ? DocValues.getNumeric(reader, Layout.sorted(field)) : numbers;
-            return numbers.advanceExact(document)
-                    ? Value.of(Double.longBitsToDouble(numbers.longValue()))
+            if (numbers.advanceExact(document)) {
+                return Value.of(Double.longBitsToDouble(numbers.longValue()));
+            }
+            single = single == null ? DocValues.getSortedNumeric(reader, field.id()) : single;
+            return single.advanceExact(document)
+                    ? Value.of(NumericUtils.sortableLongToDouble(single.nextValue()))
                     : null;
         }
         texts = texts == null ? DocValues.getBinary(reader, Layout.sorted(field)) : texts;

@@ -178,7 +178,10 @@ final class KeyDocument {
         }
         var first = values.getFirst();
         if (attribute.type() == Attribute.Type.NUMERIC) {
-            fields.add(new DoubleDocValuesField(Layout.sorted(attribute), number(first)));
+            // The field itself keeps its numbers in ascending order.
+            if (values.size() > 1) {
+                fields.add(new DoubleDocValuesField(Layout.sorted(attribute), number(first)));
+            }
         } else if (attribute.has(Attribute.Flag.SORTABLE)) {
             fields.add(
                     new BinaryDocValuesField(

@@ -1,15 +1,12 @@
 package io.minidote.search.schema;
 
 import io.minidote.base.Bytes;
-import java.util.regex.Pattern;
 
 /// A place in degrees, within the bounds that Redis has.
 public record GeoPoint(double longitude, double latitude) {
 
     /// The radius of the earth in Redis, in metres.
     public static final double EARTH = 6_372_797.560856;
-
-    private static final Pattern SEPARATOR = Pattern.compile(" *+, *+| ++");
 
     public GeoPoint {
         if (!(Math.abs(longitude) <= 180 && Math.abs(latitude) <= 85.05112878)) {
@@ -18,13 +15,14 @@ public record GeoPoint(double longitude, double latitude) {
     }
 
     public static GeoPoint parse(Bytes text) {
-        var parts = SEPARATOR.split(text.text().strip(), 3);
-        if (parts.length != 2) {
+        var both = text.text().strip();
+        var separator = both.indexOf(both.contains(",") ? ',' : ' ');
+        if (separator < 0) {
             throw SearchException.invalid("Invalid geo string");
         }
         return new GeoPoint(
-                Bytes.of(parts[0]).number().orElse(Double.NaN),
-                Bytes.of(parts[1]).number().orElse(Double.NaN));
+                Bytes.of(both.substring(0, separator).strip()).number().orElse(Double.NaN),
+                Bytes.of(both.substring(separator + 1).strip()).number().orElse(Double.NaN));
     }
 
     public double metresTo(GeoPoint other) {
