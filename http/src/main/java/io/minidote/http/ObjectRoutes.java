@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 final class ObjectRoutes {
 
     private static final String OBJECT = "/v1/objects/{bucket}/{type}/{key}";
-    private static final String ELEMENTS = "elements";
+    static final String ELEMENTS = "elements";
 
     private final ReplicaRequests replica;
 
@@ -92,14 +92,14 @@ final class ObjectRoutes {
         Json.demandOnly(json, "the body", "objects", ReplicaRequests.AT);
         var keys = keys(json, "objects");
         var moment = json.path(ReplicaRequests.AT).asString("");
-        return objects(replica.viewOf(keys, call, moment), keys);
+        return objects(replica.viewOf(keys, call, moment), keys, ValueJson.ALL);
     }
 
     /// The values of several objects in one view.
-    static Reply objects(View view, List<Key<?, ?, ?>> keys) {
+    static Reply objects(View view, List<Key<?, ?, ?>> keys, int most) {
         var reply = Json.object();
         var objects = reply.putArray("objects");
-        keys.forEach(key -> objects.add(ObjectName.of(key).json(view.read(key), ValueJson.ALL)));
+        keys.forEach(key -> objects.add(ObjectName.of(key).json(view.read(key), most)));
         return Reply.json(reply).at(view);
     }
 

@@ -46,13 +46,17 @@ final class TransactionRoutes {
                                 + " moment of its begin.",
                         this::begin),
                 Route.post(
-                        ONE + "/read",
-                        "readInTransaction",
-                        "Reading",
-                        "Objects",
-                        Right.READ,
-                        "Returns the values of objects at the moment of the transaction.",
-                        this::read),
+                                ONE + "/read",
+                                "readInTransaction",
+                                "Reading",
+                                "Objects",
+                                Right.READ,
+                                "Returns the values of objects at the moment of the transaction.",
+                                this::read)
+                        .with(
+                                ObjectRoutes.ELEMENTS,
+                                "integer",
+                                "Maximum number of elements of each object."),
                 Route.post(
                         ONE + "/commit",
                         "commitTransaction",
@@ -113,7 +117,10 @@ final class TransactionRoutes {
         var objects = ObjectRoutes.keys(json, "objects");
         var _ = replica.viewOf(objects, call, ""); // checks the present rights
         try {
-            return ObjectRoutes.objects(transaction.view(), objects);
+            return ObjectRoutes.objects(
+                    transaction.view(),
+                    objects,
+                    call.number(ObjectRoutes.ELEMENTS, ValueJson.ALL, 0, ValueJson.ALL));
         } catch (TakenBack _) {
             open.remove(id.text());
             throw notOpen(id);

@@ -117,6 +117,38 @@ class ConsoleDataTest {
     }
 
     @Test
+    void removingAListElementNeverRemovesItsNeighbour() {
+        put("shifting/sequence/list", "{'insert': [0, 'a', 'b', 'c']}");
+        show("shifting/list");
+        browser.awaitTexts(".object td.mono", "a", "b", "c");
+        insertBeforeRequest("/transactions");
+        browser.click("[aria-label='Remove element 1']");
+        browser.awaitPart("#toast", "Not removed: the list has changed");
+        browser.awaitTexts(".object td.mono", "new", "a", "b", "c");
+
+        insertBeforeRequest("/commit");
+        browser.click("[aria-label='Remove element 2']");
+        browser.awaitTexts(".object td.mono", "new", "new", "a", "c");
+    }
+
+    /// Another client inserts at the front, just before the page's next request with this ending.
+    private static void insertBeforeRequest(String ending) {
+        browser.evaluate(
+                """
+                (real => {
+                  window.fetch = async (url, options) => {
+                    if (url.endsWith('%s')) {
+                      window.fetch = real;
+                      await real('/v1/objects/shifting/sequence/list', { ...options, body: '{"insert": [0, "new"]}' });
+                    }
+                    return real(url, options);
+                  };
+                })(window.fetch)
+                """
+                        .formatted(ending));
+    }
+
+    @Test
     void savingKeepsEveryByte() {
         for (var hex :
                 List.of("800495", "610d0a62", "610d620a0d0a", "0a610a", "efbbbf005c6e", "")) {

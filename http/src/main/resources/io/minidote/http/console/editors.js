@@ -21,7 +21,7 @@ export function entry(type) {
   return { fields: [field('score', 'score', { required: true }), bytesField('member', 'member')], operation: ({ score, member }) => ({ add: [score.trim(), member] }) };
 }
 
-// `act` applies an operation, such as {add: ['milk']}.
+// `act` applies an operation, such as {add: ['milk']}. One with an index also gets the elements up to it.
 export function editor({ type, value, tree }, act, render) {
   if (tree) return documentEditor(tree, act, render);
   if (type === 'string') return [/^(0|-?[1-9][0-9]{0,18})$/.test(value) && number(value, act), writing(value, act)];
@@ -72,7 +72,7 @@ const sequence = (elements, act) => [
   elements.length > 1 && elements.every(element => typeof element === 'string' && /^.$/su.test(element))
     && h('details', { 'data-key': 'text' }, h('summary', {}, 'As one text'), h('p', { class: 'value' }, elements.join(''))),
   table(['Index', 'Element', ''], elements.map((element, i) => h('tr', {},
-    h('td', { class: 'quiet' }, String(i)), cell(element), last(removal(`element ${i}`, () => act({ delete: [i, 1] }))))))];
+    h('td', { class: 'quiet' }, String(i)), cell(element), last(removal(`element ${i}`, () => act({ delete: [i, 1] }, elements.slice(0, i + 1)))))))];
 
 // An entry has an id, followed by fields and values in turn.
 const stream = (entries, act) => table(['Entry', 'Fields', ''], entries.map(([id, ...words]) => h('tr', { 'data-key': id },

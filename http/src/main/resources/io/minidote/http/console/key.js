@@ -36,9 +36,10 @@ export function keyView({ bucket, types, render, reload }, key) {
   }
   const { content } = open;
   const objects = content.value?.objects;
-  const apply = type => async operation => {
-    await (operation.patch ? ask(path('/v1/documents/{bucket}/{key}', name), { method: 'PATCH', body: operation.patch })
-      : update([{ ...name, type, do: operation }]));
+  const apply = type => async (operation, leading) => {
+    if (leading) await updateAtIndex({ ...name, type }, operation, leading, content.value.strong);
+    else if (operation.patch) await ask(path('/v1/documents/{bucket}/{key}', name), { method: 'PATCH', body: operation.patch });
+    else await update([{ ...name, type, do: operation }]);
     await content.read();
     if (operation.assign || type === 'json') toast('Saved.');
     if (content.value.objects.length !== objects.length) reload();
@@ -54,6 +55,20 @@ export function keyView({ bucket, types, render, reload }, key) {
     objects?.length > 1 && h('p', { class: 'conflict' }, 'This key has objects of several types. All are kept; Redis commands see one of them.'),
     objects?.map(object => objectView(object, types.find(each => each.name === object.type), apply(object.type), render)),
     objects?.length > 0 && lifetime(name, content));
+}
+
+// In a transaction, an index names the element that it named at the begin. That is the one that the
+// user saw if the list still begins with the `leading` elements.
+async function updateAtIndex(list, operation, leading, isStrong) {
+  const transaction = `/v1/transactions/${(await ask('/v1/transactions', { body: {} })).transaction}`;
+  try {
+    const { objects } = await ask(`${transaction}/read?elements=${leading.length}`, { body: { objects: [list] } });
+    if (JSON.stringify(objects[0].value) !== JSON.stringify(leading)) throw new Error('Not removed: the list has changed. Choose the element again.');
+    await ask(`${transaction}/commit`, { body: { updates: [{ ...list, do: operation }], unchanged: isStrong ? [list] : undefined } });
+  } catch (failed) {
+    await ask(transaction, { method: 'DELETE' }).catch(() => {});
+    throw failed;
+  }
 }
 
 async function remove(name, reload) {
