@@ -160,7 +160,13 @@ class ImportTest extends ImportFixture {
                 node.imports("--flush", nameless),
                 ExitCode.FAILED,
                 "JSON.CLEAR 'k' in database 0",
-                "does not name its server");
+                "does not name its server",
+                "--json-dialect redis or valkey");
+        succeeds(node.imports("--flush", "--json-dialect", "Valkey", nameless));
+        assertThat(node.run("JSON.GET k").text()).isEqualTo("[false,0]");
+        append(nameless, "JSON.NUMINCRBY k $[*] 1");
+        succeeds(node.imports("--flush", "--json-dialect", "redis", nameless));
+        assertThat(node.run("JSON.GET k").text()).isEqualTo("[true,1]");
     }
 
     /// Redis 5 has the format of 6.2, and Valkey 7 and 8 have that of Redis 7.2.

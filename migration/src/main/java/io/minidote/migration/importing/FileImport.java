@@ -40,6 +40,9 @@ final class FileImport {
     private final List<SourceFile> files = new ArrayList<>();
     private boolean hasCommands;
 
+    /// The dialect that the user has named, if any.
+    private final JsonDialect stated;
+
     /// Only a snapshot before the commands names their server.
     private JsonDialect dialect = JsonDialect.UNKNOWN;
 
@@ -50,12 +53,14 @@ final class FileImport {
     /// transaction; -1 within a snapshot.
     private long complete;
 
-    private FileImport(Destination destination) {
+    private FileImport(Destination destination, JsonDialect stated) {
+        this.stated = stated;
         this.destination = destination;
     }
 
-    public static void run(Path path, Destination destination, Path spool) throws IOException {
-        var work = new FileImport(destination);
+    public static void run(Path path, Destination destination, Path spool, JsonDialect stated)
+            throws IOException {
+        var work = new FileImport(destination, stated);
         try {
             for (var file : list(path)) {
                 work.files.add(SourceFile.open(file, spool));
@@ -126,7 +131,7 @@ final class FileImport {
     /// @throws EOFException if the last file ends inside a command or transaction
     private String read(Consumer<Item> items) throws IOException {
         count = 0;
-        dialect = JsonDialect.UNKNOWN;
+        dialect = stated;
         var checksum = new CRC32C();
         for (var file : files) {
             var bytes =
@@ -163,7 +168,9 @@ final class FileImport {
         if (in.peek() != '*' && in.peek() != '#') {
             var snapshot = new RdbFile(in, destination.capacity.sizes());
             snapshot.read(items);
-            dialect = snapshot.isOfValkey() ? JsonDialect.VALKEY : JsonDialect.REDIS;
+            if (stated == JsonDialect.UNKNOWN) {
+                dialect = snapshot.isOfValkey() ? JsonDialect.VALKEY : JsonDialect.REDIS;
+            }
             if (size - in.position() == END_MARK && HexFormat.isHexDigit(in.peek())) {
                 in.skip(END_MARK);
             }
@@ -182,12 +189,16 @@ final class FileImport {
         }
     }
 
-    private static Item uncertain(KeyName name, Item command) {
+    private Item uncertain(KeyName name, Item command) {
+        var remedy =
+                dialect == JsonDialect.UNKNOWN
+                        ? JsonDialect.NAME_IT
+                        : "import an RDB file, or from the running server";
         return Item.skipped(
                 name.database(),
                 name.key(),
-                "it may differ, because Redis and Valkey disagree on such a %s; import an RDB file, or from the running server"
-                        .formatted(Loader.command(command)));
+                "it may differ, because Redis and Valkey disagree on such a %s; %s"
+                        .formatted(Loader.command(command), remedy));
     }
 
     /// The files in the order in which Redis loads them.

@@ -7,11 +7,13 @@ import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
 import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.redis.ingest.JsonDialect;
 import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -82,6 +84,13 @@ public final class ImportCommand implements Callable<Integer> {
             names = "--scan",
             description = "Copy by SCAN and DUMP, also if the source allows PSYNC.")
     private boolean scan;
+
+    @Option(
+            names = "--json-dialect",
+            paramLabel = "redis|valkey",
+            description =
+                    "For an append-only file: the JSON module that ran its commands (default: that of the server in its RDB preamble).")
+    private String jsonDialect = "";
 
     @Option(
             names = "--follow",
@@ -215,6 +224,10 @@ public final class ImportCommand implements Callable<Integer> {
         require(
                 isServer || !(follow || switches || scan),
                 "--follow, --switch and --scan need the address of a server");
+        require(
+                jsonDialect.matches("(?i)|redis|valkey"),
+                "--json-dialect takes redis or valkey, not " + jsonDialect);
+        require(jsonDialect.isEmpty() || !isServer && !abandon, "--json-dialect needs a file");
         require(sample >= 0, "--sample takes a number of keys, not " + sample);
         require(switches || abandon || !force, "--force needs --switch or --abandon");
         require(follow || !mirror, "--mirror needs --follow");
@@ -287,7 +300,11 @@ public final class ImportCommand implements Callable<Integer> {
     private boolean copy(Sources sources, Import work) throws IOException {
         var servers = sources.servers();
         if (servers.isEmpty()) {
-            FileImport.run(Path.of(source), work.destination(0), spool);
+            var dialect =
+                    jsonDialect.isEmpty()
+                            ? JsonDialect.UNKNOWN
+                            : JsonDialect.valueOf(jsonDialect.toUpperCase(Locale.ROOT));
+            FileImport.run(Path.of(source), work.destination(0), spool, dialect);
         }
         for (var i = 0; i < servers.size(); i++) {
             if (scan) {

@@ -18,6 +18,10 @@ public enum JsonDialect {
     VALKEY,
     UNKNOWN;
 
+    /// The remedy for a file of an unknown dialect.
+    public static final String NAME_IT =
+            "repeat the import with --flush and --json-dialect redis or valkey";
+
     /// No UTF-8 has these bytes, so a node of an earlier release refuses a path that begins with
     /// one.
     static final byte VALKEY_MARK = (byte) 0xFF;

@@ -75,7 +75,8 @@ final class ValkeyScalars {
                 ? Replay.update(
                         writing, key, List.of(new JsonOperation.Assign(match.place(), other)))
                 : Answer.error(
-                        "Redis and Valkey have different results, and the file does not name its server; import an RDB file");
+                        "Redis and Valkey have different results, and the file does not name its server; "
+                                + JsonDialect.NAME_IT);
     }
 
     private static @Nullable JsonText cleared(JsonValue value) {
