@@ -2,9 +2,11 @@ package io.minidote.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class CollectionHistoryTest {
 
     /// The checksums come from the implementation with an object for each entry, whose nodes must

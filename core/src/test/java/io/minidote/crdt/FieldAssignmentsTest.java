@@ -20,9 +20,11 @@ import java.util.Map;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// The assignment of several strings has the result of single assignments.
+@Tag("slow")
 class FieldAssignmentsTest {
 
     private static final List<ReplicaId> IDS =

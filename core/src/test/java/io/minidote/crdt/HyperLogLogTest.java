@@ -23,8 +23,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
 
     /// Each register has the highest rank of the elements that were added to it, without those

@@ -18,8 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class RecursiveResetMapTest extends CrdtContract<RecursiveResetMap, Operation, Effect> {
 
     private static final Field<StringValue, StringValue.Operation, StringValue.Effect> STRING =

@@ -31,8 +31,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ComparisonTest extends TransferScenario {
     private final Cluster cluster = Cluster.running("a", "b", "c");
     private final Machine a = cluster.machine("a");

@@ -20,6 +20,7 @@ import io.minidote.state.MemoryLimit;
 import io.minidote.store.Layout;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// With a policy, no write is refused while a key can be evicted.
+@Tag("slow")
 class EvictorTest {
 
     private static final long MAX = 100_000;

@@ -27,12 +27,14 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Documents in a cluster, beside the other features of keys.
+@Tag("slow")
 class JsonDocumentsTest {
 
     private static final Key<JsonDocument, JsonOperation, JsonEffect> KEY =

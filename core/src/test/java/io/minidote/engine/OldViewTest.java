@@ -9,10 +9,12 @@ import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Members that do not know all others, because the replica that let these join is gone.
 @InEachLayout
+@Tag("slow")
 class OldViewTest {
 
     private static final Key<DisableWinsFlag, DisableWinsFlag.Operation, DisableWinsFlag.Operation>

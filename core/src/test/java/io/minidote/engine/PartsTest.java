@@ -27,11 +27,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Copies and removals may exceed `limit.transaction`, and still happen as a whole.
+@Tag("slow")
 class PartsTest {
 
     private static final int FIELDS = 100;

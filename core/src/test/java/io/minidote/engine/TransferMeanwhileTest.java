@@ -24,9 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Transactions, requests and removals continue while a state is transferred.
+@Tag("slow")
 class TransferMeanwhileTest extends TransferScenario {
 
     @Test

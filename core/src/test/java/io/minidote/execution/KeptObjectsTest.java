@@ -37,10 +37,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Objects that are changed, saved and read as bytes equal those that are decoded for it.
+@Tag("slow")
 class KeptObjectsTest {
 
     private static final Bytes BUCKET = Bytes.of("b");

@@ -16,11 +16,13 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// Request ids, minimal replies, and the rights that both need.
 @Timeout(60)
+@Tag("slow")
 class UpdateRepliesTest {
 
     private static final String ID = "Idempotency-Key";

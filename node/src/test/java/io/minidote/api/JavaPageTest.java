@@ -16,12 +16,14 @@ import java.util.spi.ToolProvider;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Compiles and runs the Java examples of `docs/java.md` and the README. An example of the page
 /// gets only the imports that it shows, and the variables that the page names.
+@Tag("slow")
 class JavaPageTest {
 
     private static final Path PAGE = Path.of("../docs/java.md");

@@ -3,8 +3,10 @@ package io.minidote.link;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class MemoryLinkTest extends LinkContract {
 
     private final MemoryNetwork network = new MemoryNetwork();

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 
 /// Settings, as a file, an environment and flags have them: they are refused in one line, or what
 /// `--print-config` shows is read as the same settings.
@@ -18,6 +19,7 @@ import java.util.TreeMap;
 /// An input that begins with `=` is a value for a setting in the environment and as a flag; its
 /// next byte says which. Any other is a file. Allocations are not checked: an operator's own file
 /// harms no other user.
+@Tag("slow")
 class ConfigurationFuzzTest extends FuzzTarget {
 
     static {

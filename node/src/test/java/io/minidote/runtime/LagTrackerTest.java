@@ -6,6 +6,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.time.Duration;
 import java.time.Instant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LagTrackerTest {
@@ -56,6 +57,7 @@ class LagTrackerTest {
     }
 
     @Test
+    @Tag("slow")
     void threeDaysOfUpdatesAreRememberedInAFewHundredMoments() {
         var now = Duration.ofDays(3).toSeconds();
         for (var second = 0L; second <= now; second++) {

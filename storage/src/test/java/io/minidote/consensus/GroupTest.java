@@ -6,8 +6,10 @@ import io.minidote.clock.ReplicaId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class GroupTest {
     private static final int SEEDS = System.getProperty("minidote.long") == null ? 6 : 300;
 

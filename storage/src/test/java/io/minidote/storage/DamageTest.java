@@ -18,11 +18,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// What was once whole on disk and is not any more is found, wherever it is; what a crash may have
 /// torn is not taken for it.
+@Tag("slow")
 class DamageTest {
 
     private static final ReplicaId A = new ReplicaId("a", 1);

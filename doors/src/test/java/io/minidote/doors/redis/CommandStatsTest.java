@@ -9,11 +9,13 @@ import io.minidote.doors.redis.statistics.Latency;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /// What a door counts of the commands that were asked for.
 @Timeout(60)
+@Tag("slow")
 class CommandStatsTest {
 
     private static RedisDoor open() throws IOException {

@@ -3,6 +3,7 @@ package io.minidote.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.client.ExitCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulateTest {
@@ -22,6 +23,7 @@ class SimulateTest {
     }
 
     @Test
+    @Tag("slow")
     void equalSeedsSayTheSame() {
         var args =
                 new String[] {"simulate", "--seeds", "3..5", "--replicas", "2", "--steps", "200"};

@@ -76,6 +76,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("slow")
     void equalSeedsGiveEqualTraces() {
         for (var seed = 0L; seed < 5; seed++) {
             var one = Simulation.run(SimulationOptions.of(seed));
