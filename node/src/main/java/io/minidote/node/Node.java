@@ -47,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjIntConsumer;
@@ -83,6 +84,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private volatile @Nullable NodeRuntime runtime;
 
     private volatile boolean getsShardReports;
+    private volatile BooleanSupplier refusesRedisWrites = () -> false;
     private volatile Supplier<Map<String, Instant>> doorCertificateEnds = Map::of;
 
     /// A node that has not read its data yet: see [#start].
@@ -197,6 +199,15 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// [#shard].
     public void expectShardReports() {
         getsShardReports = true;
+    }
+
+    /// Lets the status show that the embedding program refuses writes of Redis clients.
+    public void reportRefusedWrites(BooleanSupplier refuses) {
+        refusesRedisWrites = refuses;
+    }
+
+    boolean refusesRedisWrites() {
+        return isReadOnly() || refusesRedisWrites.getAsBoolean();
     }
 
     @Override

@@ -35,7 +35,7 @@ final class Reports {
                 replica,
                 node.serving(),
                 runtime.readiness.trouble(),
-                node.isReadOnly(),
+                node.refusesRedisWrites(),
                 node.view().move(),
                 shards(node, replica),
                 strong(node, replica),
