@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -44,9 +45,15 @@ class ConversationTest {
     }
 
     @ParameterizedTest
-    @MethodSource("conversations")
+    @MethodSource("quickConversations")
     void goesAsWritten(Path file) throws IOException {
         check(file, Layout.TABLES);
+    }
+
+    @Test
+    @Tag("slow")
+    void theConversationOnUsersGoesAsWritten() throws IOException {
+        check(PLACE.resolve("users.txt"), Layout.TABLES);
     }
 
     /// Without the conversation on users, which hashes passwords for seconds.
