@@ -142,19 +142,20 @@ public final class Searcher {
         var projection = aggregation.projection();
         var ordered = selection.nearest() != null ? Long.MAX_VALUE : aggregation.orderedRows();
         var best = new BestRows(Row.BY_DISTANCE, ordered == 0 ? ORDERED_BATCH : ordered, effort);
-        Runnable pass = () -> best.drain().forEach(row -> next.accept(load(row, projection)));
+
         try {
             var total =
                     forEach(
                             selection,
                             aggregation.addsScores(),
                             hit -> {
-                                best.add(hit.row(null));
                                 if (ordered == 0 && best.last() != null) {
-                                    pass.run();
+                                    next.accept(load(hit.row(null), projection));
+                                } else {
+                                    best.add(hit.row(null));
                                 }
                             });
-            pass.run();
+            best.drain().forEach(row -> next.accept(load(row, projection)));
             return total;
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
