@@ -9,7 +9,8 @@ import java.util.TreeSet;
 ///
 /// @param group its name in clocks; a restart gives it another
 /// @param founder its first and at first only voter
-/// @param members the members that may keep a vote: none of them leaves or is forgotten
+/// @param members the members that may keep a vote: none of them leaves or is forgotten, unless a
+///   majority of the voters is forgotten
 /// @param reachable those of them that may get a vote: they are reachable and have all data
 /// @param relayed the members whose messages are sent by [Input.Relay]
 /// @param sites the voters are spread over them

@@ -330,6 +330,7 @@ public final class Participant {
         members.removeAll(leaving.keySet());
         var reachable = new TreeSet<>(members);
         reachable.removeIf(member -> !quorum.routes.reaches(member) || !isComplete.test(member));
+        members.addAll(quorum.forgottenMajority());
         return new GroupPlan(
                 group,
                 host.state().strong().epoch().orElseThrow().by().replica(),

@@ -3,6 +3,7 @@ package io.minidote.strong;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.GroupStatus;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -72,6 +73,15 @@ final class Quorum {
                 .filter(counter -> majorityHas(VectorClock.EMPTY.with(group, counter)))
                 .max()
                 .orElse(0);
+    }
+
+    /// The forgotten voters, if they are a majority. They may have committed entries that no member
+    /// can deliver, so they keep their seats. With successors the group would report a quorum, and
+    /// still decide nothing.
+    List<ReplicaId> forgottenMajority() {
+        var forgotten =
+                status.voters().stream().filter(host.state().membership()::isForgotten).toList();
+        return 2 * forgotten.size() > status.voters().size() ? forgotten : List.of();
     }
 
     int reachable() {

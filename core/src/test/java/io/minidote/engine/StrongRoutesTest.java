@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.replica.Action;
+import io.minidote.replica.GroupPlan;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -159,6 +160,30 @@ class StrongRoutesTest extends StrongScenario {
 
         assertThat(answer.get()).isEqualTo("1");
         assertThat(a.sent).doesNotContainKey("a");
+    }
+
+    /// Forgotten voters may still run, and would commit their own replacement.
+    @Test
+    void aForgottenMajorityKeepsItsSeatsUntilARestart() {
+        elect(a, a, b, c);
+        cluster.isolate("a");
+        pass(12_000);
+        var _ = a.forgetByForce("b");
+        pass(500);
+        assertThat(latestPlan(a).members()).doesNotContain(b.id);
+
+        var _ = a.forgetByForce("c");
+        pass(6_000);
+        assertThat(latestPlan(a).members()).contains(b.id, c.id);
+        assertThat(status(a).strong().advice().orElseThrow()).contains("strong restart");
+    }
+
+    private static GroupPlan latestPlan(Cluster.Machine at) {
+        return at.wanted.reversed().stream()
+                .filter(Action.Configure.class::isInstance)
+                .findFirst()
+                .flatMap(action -> ((Action.Configure) action).plan())
+                .orElseThrow();
     }
 
     @Test
