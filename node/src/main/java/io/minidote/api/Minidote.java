@@ -23,6 +23,7 @@ import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Watched;
+import io.minidote.runtime.ApiFailures;
 import io.minidote.state.Location;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
@@ -50,6 +51,10 @@ import java.util.stream.Stream;
 /// this clock on, to any replica, sees no less. The handles of [Database] pass no clock; a
 /// [#session] keeps it.
 public final class Minidote extends Database implements AutoCloseable {
+
+    static {
+        ApiFailures.translateBy(NotDone::because);
+    }
 
     /// Futures complete here, so their continuations may block.
     private static final Executor ELSEWHERE =

@@ -186,8 +186,7 @@ public abstract sealed class NotDone extends RuntimeException {
         }
     }
 
-    /// The exception for a response that is a failure.
-    public static RuntimeException because(Response response) {
+    static RuntimeException because(Response response) {
         return switch (response) {
             case Response.Refused(var why) -> new Refused(why);
             case Response.Changed(var objects) -> new Changed(objects);

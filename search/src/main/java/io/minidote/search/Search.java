@@ -6,6 +6,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.node.Node;
 import io.minidote.replica.Response;
+import io.minidote.runtime.ApiFailures;
 import io.minidote.search.index.IndexView;
 import io.minidote.search.index.Visibility;
 import io.minidote.search.query.Page;
@@ -187,9 +188,9 @@ public final class Search {
         try {
             return request.get();
         } catch (ReplicaFailure failed) {
-            throw NotDone.because(failed.response());
+            throw ApiFailures.of(failed.response());
         } catch (SearchException failed) {
-            throw NotDone.because(
+            throw ApiFailures.of(
                     switch (failed.reason()) {
                         case LIMIT, NOT_READY -> new Response.Busy("search", failed.getMessage());
                         case INVALID, NO_INDEX, EXISTS, DENIED ->
