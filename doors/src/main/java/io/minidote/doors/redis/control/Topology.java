@@ -100,7 +100,7 @@ public final class Topology {
                             "slaves id", "Returns an empty list.", (_, _) -> Answer.NOTHING, ADMIN),
                     refusal("slot-stats filter argument …"),
                     subcommand(
-                            "keyslot key",
+                            "keyslot name",
                             "Returns the slot of a key.",
                             (_, request) -> Answer.number(Slots.of(request.word(2)))),
                     subcommand(
