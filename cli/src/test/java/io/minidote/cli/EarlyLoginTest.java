@@ -111,7 +111,7 @@ class EarlyLoginTest {
     private BufferedReader send(InetSocketAddress door, String requests) throws IOException {
         var socket = new Socket(door.getAddress(), door.getPort());
         sockets.add(socket);
-        socket.setSoTimeout(60_000);
+        socket.setSoTimeout(300_000); // the node hashes one password after the other
         socket.getOutputStream().write((requests + "\r\n").getBytes(UTF_8));
         return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
     }

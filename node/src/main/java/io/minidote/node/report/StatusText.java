@@ -182,7 +182,11 @@ public final class StatusText {
         }
         var retired = replica.members().stream().filter(StatusText::isRetired).count();
         if (retired > 0) {
-            facts.put("retired", count(retired) + " replicas that were forgotten");
+            facts.put(
+                    "retired",
+                    retired == 1
+                            ? "1 replica that was forgotten"
+                            : count(retired) + " replicas that were forgotten");
         }
         if (!replica.upgrade().members().isEmpty()) {
             facts.put("upgrade", upgradeText());
