@@ -29,7 +29,8 @@ class BenchCommandTest {
         var said = Said.by("bench", "--only", "speed");
         assertThat(said.exitCode()).isEqualTo(2);
         assertThat(said.err())
-                .contains("--only: there is no 'speed'; there are: sites, everyday, replicas, ");
+                .contains(
+                        "--only: there is no 'speed'; there are: sites, everyday, day, replicas, ");
     }
 
     @Test

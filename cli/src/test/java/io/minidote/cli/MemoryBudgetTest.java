@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
 
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
@@ -82,8 +83,10 @@ class MemoryBudgetTest {
                 client.rpush("list", Collections.nCopies(100, value + i).toArray(String[]::new));
             }
             client.rpush("list", value.repeat(400), "last");
-            assertThat(client.save()).isEqualTo("OK");
+            client.bgsave();
         }
+        await().atMost(PATIENCE)
+                .until(() -> Files.readString(node.place().log()).contains("wrote a snapshot"));
         assertWithinBudget();
         kill();
         start();
