@@ -40,8 +40,8 @@ final class ChangeRoutes {
                                 "Reports changes as server-sent events, in causal order. The id of an event"
                                         + " is a clock: `Last-Event-ID` resumes there, at any node.",
                                 this::follow)
-                        .with("key", "string", "Only this key; may stand several times.")
-                        .with("prefix", "string", "Only keys that begin like this.")
+                        .with("key", "string", "Only this key; may be repeated.")
+                        .with("prefix", "string", "Only keys with this prefix.")
                         .with("from", "string", "The clock from which to report changes.")
                         .with("values", "boolean", "Whether events have the objects' values."));
     }

@@ -54,12 +54,14 @@ final class KeyRoutes {
                                 "listKeys",
                                 "Keys",
                                 Right.READ,
-                                "Lists keys with the types of what they hold, a part at a time and in no"
-                                        + " order of meaning.",
+                                "Lists keys with their types, one page at a time and in no particular order.",
                                 this::keys)
-                        .with("cursor", "string", "Where to go on: `cursor` of the last reply.")
-                        .with("count", "integer", "Number of keys, about; up to 1000.")
-                        .with("prefix", "string", "Only keys that begin like this.")
+                        .with(
+                                "cursor",
+                                "string",
+                                "The `cursor` of the previous reply, to get the next page.")
+                        .with("count", "integer", "Approximate number of keys; up to 1000.")
+                        .with("prefix", "string", "Only keys with this prefix.")
                         .with("contains", "string", "Only keys that contain this.")
                         .with("match", "string", "Only keys that match this pattern, as in SCAN.")
                         .with(

@@ -50,7 +50,7 @@ final class NodeRoutes {
                         "showStatus",
                         "Status",
                         Right.READ,
-                        "Shows the node, its members, links, log, memory and troubles, as"
+                        "Shows the node, its members, links, log, memory and problems, as"
                                 + " `minidote status --json` does.",
                         call -> tell(call, Gate.INFO, List.of("status", "--json"))),
                 Route.get(
@@ -73,7 +73,7 @@ final class NodeRoutes {
                         "Administration",
                         "Told",
                         Right.ADMINISTER,
-                        "Carries out a word of administration, as MINIDOTE.ADMIN does: save, leave,"
+                        "Runs an administrative command, as MINIDOTE.ADMIN does: save, leave,"
                                 + " forget, and for tests cut and heal.",
                         this::administer));
     }

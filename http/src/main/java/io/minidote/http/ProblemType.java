@@ -8,7 +8,7 @@ enum ProblemType {
     MALFORMED(
             400,
             "The request is invalid",
-            "A part of the request cannot be read; `detail` names it and what would be right.",
+            "A part of the request cannot be read; `detail` names that part and the expected form.",
             "Correct the request."),
     CROSS_SLOT(
             400,

@@ -42,8 +42,7 @@ final class TransactionRoutes {
                         "Nothing",
                         "Transaction",
                         Right.READ,
-                        "Begins a transaction that reads first and updates later. Its reads see the"
-                                + " moment of its begin.",
+                        "Begins a transaction that reads first and updates later. Its reads see the data as it was at its start.",
                         this::begin),
                 Route.post(
                                 ONE + "/read",

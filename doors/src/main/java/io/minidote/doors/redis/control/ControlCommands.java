@@ -146,7 +146,7 @@ public final class ControlCommands {
                             "Runs a writing command, EXEC or MINIDOTE.COMMIT once per request id. A "
                                     + "repetition gets the first answer, at every replica that has the first "
                                     + "attempt.",
-                            "two replicas that have nothing of each other both do it, and an INCR counts"
+                            "a replica that lacks the first attempt runs the command again, so an INCR counts"
                                     + " twice; SADD of the request id to a set counts once",
                             ConnectionStep.of((connection, request) ->
                                             connection.dispatcher().once(request))
@@ -166,7 +166,7 @@ public final class ControlCommands {
                     MINIDOTE.flow(
                             "minidote.unwatch",
                             Manner.SUBSCRIBES,
-                            "Ends the events.",
+                            "Ends the events of MINIDOTE.WATCH.",
                             ConnectionStep.alone((connection, _) -> {
                                 connection.outgoing().writeMessages();
                                 connection.objectWatch().end();

@@ -42,7 +42,7 @@ public final class DiagnosticCommands {
     /// Number of entries of the slow log that are returned by default.
     private static final long USUALLY = 10;
 
-    private static final String BY_ITSELF = "the Java machine gives memory back by itself";
+    private static final String BY_ITSELF = "the JVM gives memory back by itself";
     private static final String NO_DRAWING =
             "LATENCY LATEST, HISTORY and HISTOGRAM have the numbers";
 
@@ -140,7 +140,7 @@ public final class DiagnosticCommands {
                             "debug|object key",
                             Manner.READS,
                             Keys.SECOND,
-                            "Returns the types of the objects at a key, and their weights.",
+                            "Returns the types of the objects at a key, and their estimated memory.",
                             DiagnosticCommands::object,
                             Trait.NO_USE),
                     admin(

@@ -20,8 +20,7 @@ public final class FlushCommands {
     private static final ConnectionGroup SERVER = new ConnectionGroup("server");
 
     private static final String IN_PARTS =
-            "removes what this replica has seen, in parts; concurrent updates survive, and updates"
-                    + " made meanwhile may";
+            "removes what this replica has seen, in parts; concurrent updates survive, and updates during the flush may survive";
 
     private static final ConnectionStep FLUSH =
             ConnectionStep.of((connection, request) ->

@@ -42,8 +42,7 @@ public final class PubSubCommands {
                             Keys.NONE,
                             "Sends a message to a channel's subscribers at all replicas, and returns "
                                     + "their number at reachable ones.",
-                            "every subscriber hears a message behind all that was known where it"
-                                    + " was sent, messages and data; concurrent ones in any order",
+                            "a message arrives after all messages and writes that its sender's replica had; concurrent messages arrive in any order",
                             (writing, request) -> publish(writing, request, request.word(1)),
                             PUBLISHED),
                     subscribing("subscribe channel …", "Subscribes to channels.", Kind.CHANNELS),

@@ -30,7 +30,7 @@ public final class ServerCommands {
     private static final ConnectionGroup CONFIG = new ConnectionGroup(SERVER, Trait.SECRET);
 
     private static final String NOT_KEPT =
-            "what is set while the server runs is not kept; minidote.toml and flags say it for good";
+            "CONFIG SET lasts until the server stops; put permanent settings into minidote.toml or flags";
 
     public static final List<Command> COMMANDS =
             List.of(
@@ -92,7 +92,7 @@ public final class ServerCommands {
                     SERVER.flow(
                             "bgrewriteaof",
                             Manner.SAVES,
-                            "The same as BGSAVE: what a snapshot has is pruned from the log.",
+                            "The same as BGSAVE: the snapshot replaces the older part of the log.",
                             saving("Background append only file rewriting started")),
                     SERVER.flow(
                             "shutdown [NOSAVE|SAVE] [NOW] [FORCE]",
@@ -133,8 +133,7 @@ public final class ServerCommands {
                     GENERIC.flow(
                             "waitaof numlocal numreplicas milliseconds",
                             Manner.AWAITS,
-                            "The same, preceded by whether this replica has them on disk: with "
-                                    + "log.sync = always it has.",
+                            "Like WAIT. The reply begins with 1 if this replica has the writes on disk, as with log.sync = always.",
                             ConnectionStep.waiting(BlockingRequests::copiesOnDisk).withData()));
 
     private ServerCommands() {}

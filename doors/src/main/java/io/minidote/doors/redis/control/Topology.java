@@ -125,7 +125,7 @@ public final class Topology {
                     SENTINEL.talk(
                             "sentinel subcommand [argument …]",
                             Manner.CONTAINS,
-                            "This replica as the master of every name: GET-MASTER-ADDR-BY-NAME,"
+                            "Names this node as the master, while it is ready: GET-MASTER-ADDR-BY-NAME,"
                                     + " MASTERS, MASTER, REPLICAS, SENTINELS, CKQUORUM.",
                             Topology::sentinel),
                     SERVER.container("module", "Lists modules."),

@@ -46,12 +46,12 @@ public final class UnsupportedCommands {
                                                     .split(" ")),
                             new ConnectionGroup("server")
                                     .refuse(
-                                            "it is about the inside of Redis",
+                                            "it concerns the internals of Redis",
                                             "hotkeys",
                                             "trimslots"),
                             new ConnectionGroup("hyperloglog")
                                     .refuse(
-                                            "it is about the inside of Redis",
+                                            "it concerns the internals of Redis",
                                             "pfdebug",
                                             "pfselftest"))
                     .flatMap(Collection::stream)

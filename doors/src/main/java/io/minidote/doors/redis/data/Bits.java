@@ -36,7 +36,7 @@ public final class Bits {
                             Manner.ADDS,
                             Keys.ONE.as(KeyAccess.CHANGED),
                             "Sets a bit and returns the old one.",
-                            "of concurrent ones that set the same bit the last counts, in an order"
+                            "of concurrent writes of one bit the last wins, in an order"
                                     + " that is the same everywhere; other bits stay as they are",
                             Bits::set),
                     BITMAP.read(
@@ -64,7 +64,7 @@ public final class Bits {
                             Manner.ADDS,
                             Keys.at(2, -1, 1).as(KeyAccess.REPLACED, KeyAccess.READ),
                             "Combines strings bit by bit and stores the result.",
-                            "assigns: of concurrent assignments the newest wins",
+                            "assigns the result: of concurrent assignments the newest wins",
                             Bits::combine));
 
     static final Answer BAD_OFFSET = Answer.error("bit offset is not an integer or out of range");

@@ -50,7 +50,7 @@ public final class Copies {
                             Manner.TAKES_AT_ONCE,
                             Keys.TWO.as(KeyAccess.TAKEN_FROM, KeyAccess.MADE),
                             "Renames a key if the new name is free.",
-                            RENAMES + "; looks at this replica for what has the name",
+                            RENAMES + "; checks only at this replica whether the new key exists",
                             (writing, request) -> rename(writing, request, true),
                             KeyEvent.storing("rename_to").copying("rename_from")),
                     GENERIC.write(

@@ -33,7 +33,7 @@ import java.util.function.Supplier;
 public final class FieldLifetimes {
 
     private static final String LONGEST =
-            "of concurrent expiries the latest wins, and no expiry wins over all";
+            "of concurrent expiries the latest wins, and removing the expiry wins over setting one";
 
     private static final String LONGEST_HERE =
             LONGEST + "; looks at this replica for NX, XX, GT and LT";

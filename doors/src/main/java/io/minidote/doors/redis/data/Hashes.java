@@ -136,14 +136,14 @@ public final class Hashes {
                             Manner.ADDS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.CHANGED),
                             "Adds n to the integer in a field.",
-                            "all increments count; the answer is the sum known here",
+                            "all increments count; the reply is the sum at this replica",
                             Hashes::increment),
                     HASH.write(
                             "hincrbyfloat key field number",
                             Manner.ADDS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.CHANGED),
                             "Adds a decimal number to the value of a field.",
-                            "all increments count; the answer is the sum known here",
+                            "all increments count; the reply is the sum at this replica",
                             Hashes::addNumber,
                             KeyEvent.named("hincrbyfloat")),
                     HASH.read(

@@ -38,8 +38,7 @@ public final class HyperLogLogs {
                             Manner.ADDS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.EXTENDED),
                             "Adds elements to a HyperLogLog; 1 if the estimate may have changed.",
-                            "all of them count, also against a concurrent DEL; the answer is about"
-                                    + " what is known here",
+                            "all of them count, also against a concurrent DEL; the reply refers to this replica",
                             HyperLogLogs::add),
                     HYPERLOGLOG.read(
                             "pfcount key …",

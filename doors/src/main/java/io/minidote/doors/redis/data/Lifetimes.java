@@ -27,7 +27,7 @@ import java.util.function.LongBinaryOperator;
 public final class Lifetimes {
 
     private static final String LONGEST =
-            "of concurrent expiries the latest wins, and no expiry wins over all; looks at this"
+            "of concurrent expiries the latest wins, and removing the expiry wins over setting one; looks at this"
                     + " replica for NX, XX, GT and LT";
 
     private static final Answer NEGATIVE = Answer.error("invalid expire time, must be >= 0");

@@ -141,15 +141,14 @@ public final class Lists {
                             Manner.ADDS,
                             Keys.ONE.as(KeyAccess.UPDATED),
                             "Replaces an element.",
-                            "sets the element that this replica sees there, wherever it stands then:"
-                                    + " of concurrent ones the newest wins, a removal wins over both",
+                            "sets the element that this replica sees there, even if its index changes: the newest assignment wins, a removal wins over both",
                             Lists::set),
                     LIST.write(
                             "linsert key BEFORE|AFTER pivot element",
                             Manner.ADDS,
                             Keys.ONE.as(KeyAccess.EXTENDED),
                             "Inserts an element before or after another.",
-                            "stands beside the element that this replica sees",
+                            "inserts beside the element that this replica sees",
                             Lists::insert),
                     LIST.write(
                             "lrem key count element",

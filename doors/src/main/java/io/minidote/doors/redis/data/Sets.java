@@ -79,7 +79,7 @@ public final class Sets {
                             Manner.TAKES_AT_ONCE,
                             Keys.TWO.as(KeyAccess.TAKEN_FROM, KeyAccess.EXTENDED),
                             "Moves a member to another set.",
-                            "an add and a remove, visible together; two that move the same member"
+                            "an add and a remove, visible together; two replicas that move the same member"
                                     + " to different sets leave it in both",
                             Sets::move,
                             new Fact.Divided(false, Sets::removalAndAddition)),

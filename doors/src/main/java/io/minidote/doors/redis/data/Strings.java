@@ -38,7 +38,8 @@ public final class Strings {
     static final RedisType<StringValue, Operation, StringValue.Effect> KIND = StringKeys.KIND;
 
     private static final String NEWEST = "of concurrent assignments the newest wins";
-    private static final String ADDS_UP = "all increments count; the answer is the sum known here";
+    private static final String ADDS_UP =
+            "all increments count; the reply is the sum at this replica";
     private static final String WITH_ITS_LIFE = NEWEST + ", with its time to live";
 
     public static final List<Command> COMMANDS =
@@ -59,7 +60,7 @@ public final class Strings {
                             "Sets a string, replacing any value; without an option it does not "
                                     + "expire.",
                             WITH_ITS_LIFE
-                                    + "; increments and edits that it has not seen come on top."
+                                    + "; increments and edits that it has not seen are applied to the new value."
                                     + " Conditions and GET look at this replica",
                             Strings::set,
                             Trait.SMALL),
@@ -100,7 +101,7 @@ public final class Strings {
                             Manner.TAKES_AT_ONCE,
                             Keys.ONE.as(KeyAccess.CHANGED),
                             "Returns a string and changes the expiry of its key.",
-                            "of concurrent expiries the latest wins, and no expiry wins over all",
+                            "of concurrent expiries the latest wins, and removing the expiry wins over setting one",
                             Strings::getAndExpire),
                     STRING.write(
                             "getdel key",

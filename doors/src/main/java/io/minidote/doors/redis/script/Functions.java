@@ -57,7 +57,7 @@ public final class Functions {
                     Scripts.managing(
                             "function|load [REPLACE] code",
                             "Loads a library at all replicas, and returns its name.",
-                            "of two libraries with one name the newer counts",
+                            "of two libraries with one name the newer wins",
                             Functions::load,
                             Fact.categories("write")),
                     Scripts.showing(
@@ -88,7 +88,7 @@ public final class Functions {
                     Scripts.managing(
                             "function|restore payload [FLUSH|APPEND|REPLACE]",
                             "Loads the libraries of FUNCTION DUMP, also of Redis's.",
-                            "of two libraries with one name the newer counts",
+                            "of two libraries with one name the newer wins",
                             Functions::restore,
                             Fact.categories("write")),
                     Scripts.showing(

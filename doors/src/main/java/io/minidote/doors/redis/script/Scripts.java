@@ -104,7 +104,7 @@ public final class Scripts {
                     managing(
                             "script|load script",
                             "Loads a script at all replicas, and returns its SHA1.",
-                            "a replica that has not heard of it yet answers NOSCRIPT",
+                            "a replica that has not received the script yet answers NOSCRIPT",
                             Scripts::load,
                             Trait.ONLY_READS),
                     showing(

@@ -41,7 +41,7 @@ import java.util.function.Function;
 final class DocumentUpdates {
 
     private static final String ASSIGNS = "the newest assignment wins at each path";
-    private static final String EDITS = "all count";
+    private static final String EDITS = "all concurrent changes are applied";
     private static final String REMOVES = "removes what this replica has seen";
     private static final String NO_ARRAY = "not an array";
 
@@ -89,7 +89,7 @@ final class DocumentUpdates {
                     adding(
                             "toggle key path",
                             "Negates booleans.",
-                            "toggled once",
+                            "two concurrent toggles change the value once",
                             DocumentUpdates::toggle),
                     adding(
                             "strappend key [path] json",

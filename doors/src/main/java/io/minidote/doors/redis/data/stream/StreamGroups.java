@@ -38,7 +38,7 @@ public final class StreamGroups {
                             Keys.SECOND.as(KeyAccess.EXTENDED),
                             "Creates a consumer group that begins behind an ID, or at the end with"
                                     + " `$`.",
-                            "one group, which begins at the earlier place",
+                            "two creations give one group, which begins at the earlier ID",
                             StreamGroups::create,
                             KeyEvent.renaming("xsetid", KeyEvent.NONE),
                             Fact.Differs.PLACE_OF_GROUP),
@@ -47,7 +47,7 @@ public final class StreamGroups {
                             Manner.TAKES,
                             Keys.SECOND.as(KeyAccess.UPDATED),
                             "Has a group begin again behind an ID.",
-                            "what is delivered meanwhile is delivered again",
+                            "entries that are delivered concurrently are delivered again",
                             StreamGroups::move,
                             Fact.Differs.PLACE_OF_GROUP),
                     STREAM.write(
@@ -62,14 +62,14 @@ public final class StreamGroups {
                             Manner.ADDS,
                             Keys.SECOND.as(KeyAccess.EXTENDED),
                             "Creates a consumer; reading does so, too.",
-                            "one consumer",
+                            "two creations give one consumer",
                             StreamGroups::createConsumer),
                     STREAM.write(
                             "xgroup|delconsumer key group consumer",
                             Manner.TAKES,
                             Keys.SECOND.as(KeyAccess.SHORTENED),
                             "Deletes a consumer, and returns how many entries were pending for it.",
-                            "what is delivered to it meanwhile stays pending",
+                            "entries that are delivered to it concurrently stay pending",
                             StreamGroups::deleteConsumer),
                     STREAM.help("xgroup"),
                     STREAM.write(

@@ -64,8 +64,7 @@ public final class StreamReads {
                             "Hands new entries of a group to a consumer, or waits for some; or"
                                     + " returns those that are pending for it. CLAIM first takes"
                                     + " over idle entries.",
-                            "each entry is handed out once per replica: two that are asked at the"
-                                    + " same moment may both hand it out, or both claim it",
+                            "each entry is handed out once per replica: two replicas that are asked at the same moment may both hand it out, or both claim it",
                             StreamReads::readGroup,
                             waiting()));
 

@@ -98,7 +98,7 @@ public final class Streams {
                             Manner.ADDS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.UPDATED),
                             "Sets the last ID of a stream, which can't go back.",
-                            "the greatest counts",
+                            "the greatest ID wins",
                             Streams::setLast,
                             Fact.Differs.LAST_ID));
 

@@ -55,7 +55,7 @@ public final class Geo {
                             Manner.ADDS,
                             Keys.ONE.as(KeyAccess.UPDATED),
                             "Adds members with their coordinates to a sorted set.",
-                            "as ZADD: of concurrent places of a member the newest wins",
+                            "as ZADD: of concurrent positions of a member the newest wins",
                             Geo::add),
                     GEO.read(
                             "geodist key member1 member2 [M|KM|FT|MI]",

@@ -59,8 +59,7 @@ public final class SortedSets {
                             Keys.ONE.as(KeyAccess.UPDATED),
                             "Sets the scores of members and returns the number of new ones.",
                             NEWEST
-                                    + ". GT and LT also hold against concurrent scores; one given"
-                                    + " with NX gives way to all others. XX looks at this replica;"
+                                    + ". GT and LT also hold against concurrent scores; a score set with NX loses against all others. XX looks at this replica;"
                                     + " INCR is ZINCRBY",
                             SortedSetAdds::add,
                             Fact.Differs.SCORE_WITH_INCR),
@@ -69,8 +68,7 @@ public final class SortedSets {
                             Manner.ADDS_AT_ONCE,
                             Keys.ONE.as(KeyAccess.CHANGED),
                             "Adds to the score of a member; a missing one starts at 0.",
-                            "all of them count, and add to a concurrent score; the answer is the sum"
-                                    + " known here",
+                            "all of them count, and add to a concurrent score; the reply is the sum at this replica",
                             SortedSetAdds::increase,
                             Fact.Differs.SCORE),
                     SORTED_SET.write(
