@@ -184,6 +184,10 @@ final class EntryDraft {
         if (effects.isEmpty() && request.isEmpty() && builder.announced().isEmpty()) {
             return fits(Answers.length(result)) ? result : exceeds();
         }
+        var tooNew = host.needsUpgrade(effects);
+        if (tooNew != null) {
+            return tooNew;
+        }
         for (var i = 0; !unconfirmed.isEmpty() && i < effects.size(); i++) {
             var rule = Rules.hindering(host, unconfirmed, effects.get(i).key()).orElse(null);
             if (rule != null) {

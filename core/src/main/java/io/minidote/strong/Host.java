@@ -19,6 +19,7 @@ import io.minidote.replica.ReadMark;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.state.Location;
+import io.minidote.transaction.Effect;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -142,6 +143,11 @@ public final class Host {
     /// The maximum length of a frame that every member accepts.
     int mostBytes() {
         return writer.limit.mostBytes();
+    }
+
+    /// The refusal of effects that a member of an earlier release can't read.
+    @Nullable Response needsUpgrade(List<Effect<?, ?, ?>> effects) {
+        return writer.mayWrite(effects) ? null : new Response.Refused(writer.notYet());
     }
 
     /// The refusal of a request if memory or log have no room for the entry with it.

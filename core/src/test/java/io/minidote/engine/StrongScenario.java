@@ -46,7 +46,11 @@ abstract class StrongScenario {
 
     /// Replicas beyond the first three have no vote.
     StrongScenario(String... names) {
-        cluster = Cluster.running(names);
+        this(Cluster.running(names));
+    }
+
+    StrongScenario(Cluster running) {
+        cluster = running;
         a = cluster.machine("a");
         b = cluster.machine("b");
         c = cluster.machine("c");

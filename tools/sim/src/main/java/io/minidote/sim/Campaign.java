@@ -40,6 +40,16 @@ public final class Campaign {
                 events += result.events();
                 if (result.failure().isPresent()) {
                     out.append(result.report());
+                    for (var other : results) {
+                        if (other.options().seed() > result.options().seed()
+                                && other.failure().isPresent()) {
+                            out.append(
+                                    "seed %d also broke %s%n"
+                                            .formatted(
+                                                    other.options().seed(),
+                                                    other.failure().get().promise()));
+                        }
+                    }
                     return false;
                 }
             }
