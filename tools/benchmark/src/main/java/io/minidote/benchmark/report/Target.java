@@ -1,5 +1,6 @@
 package io.minidote.benchmark.report;
 
+import java.math.BigDecimal;
 import java.util.Locale;
 
 /// The target of a ratio, ours to theirs, or of our number itself.
@@ -70,7 +71,7 @@ public sealed interface Target {
 
         @Override
         public String text() {
-            return String.format(Locale.ROOT, "≥ %.0f", bound);
+            return "≥ " + BigDecimal.valueOf(bound).stripTrailingZeros().toPlainString();
         }
     }
 }
