@@ -28,6 +28,7 @@ class NodeProcessTest {
                         "-XX:MaxRAMPercentage=",
                         "-XX:OnOutOfMemoryError=",
                         "-XX:ActiveProcessorCount=",
+                        "-XX:TieredStopAtLevel=",
                         "-XX:MaxRAM=",
                         "-XX:MaxDirectMemorySize=",
                         "-XX:AOTCacheOutput=");
