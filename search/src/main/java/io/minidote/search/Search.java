@@ -1,7 +1,6 @@
 package io.minidote.search;
 
 import io.minidote.api.Minidote;
-import io.minidote.api.NotDone;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.node.Node;
@@ -27,8 +26,8 @@ import java.util.function.Supplier;
 
 /// The search indexes of an embedded replica. For any thread; it ends with the replica.
 ///
-/// A wrong request throws [NotDone.Refused]. One that exceeds a limit, or whose index is not ready
-/// within ten seconds, throws [NotDone.Busy].
+/// A wrong request throws [io.minidote.api.NotDone.Refused]. One that exceeds a limit, or whose
+/// index is not ready within ten seconds, throws [io.minidote.api.NotDone.Busy].
 public final class Search {
 
     /// @param definition the words of FT.CREATE after the name
