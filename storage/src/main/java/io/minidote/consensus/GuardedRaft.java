@@ -55,7 +55,7 @@ final class GuardedRaft implements Transport {
 
         @Override
         public int nextInt(int bound) {
-            var place = Math.max(0, seats().voters().indexOf(store.seat()));
+            var place = Math.max(0, effectiveSeats().voters().indexOf(store.seat()));
             var failures = Math.clamp(term() - ledTerm - 1L, 0, MOST_FAILURES);
             return (place + 2 * failures) * STEP_MILLIS * Tasks.SPEED + super.nextInt(bound);
         }

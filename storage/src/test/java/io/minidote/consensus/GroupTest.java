@@ -142,6 +142,23 @@ class GroupTest {
     }
 
     @Test
+    void pendingVoterDoesNotTieWithTheFirstOneInEachElection() throws IOException {
+        groups.join("a").settledVoters();
+        groups.proposes = false;
+        var pending = groups.join("b").node("b");
+        for (var i = 0; i < 400 && pending.status.pendingVoters().isEmpty(); i++) {
+            groups.run(20);
+        }
+        groups.delay = 300;
+        groups.proposes = true;
+        groups.node("a").restart();
+        pending.restart();
+        assertThat(pending.status.pendingVoters()).hasSize(2);
+
+        assertThat(groups.run(15_000)).isPositive();
+    }
+
+    @Test
     void distantVotersElectALeader() throws IOException {
         for (var roundTrip : List.of(600, 900, 1300)) {
             var distant = new Groups(roundTrip);

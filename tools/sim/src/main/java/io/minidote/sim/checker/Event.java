@@ -280,7 +280,10 @@ public sealed interface Event {
 
         /// Whether it waits during the hold of a move.
         boolean mayBeHeld() {
-            return kind == Kind.UPDATE || kind == Kind.TAKE || kind == Kind.COMMIT;
+            return kind == Kind.UPDATE
+                    || kind == Kind.TAKE
+                    || kind == Kind.COMMIT
+                    || kind == Kind.STRONG;
         }
     }
 
