@@ -17,7 +17,8 @@ import redis.clients.jedis.util.SafeEncoder;
 class CutAndKillTest {
 
     @Test
-    void writesOfANodeThatWasCutOffAndKilledReachAllReplicas(@TempDir Path folder) throws Exception {
+    void writesOfANodeThatWasCutOffAndKilledReachAllReplicas(@TempDir Path folder)
+            throws Exception {
         var ports = FreePorts.find(6);
         var places = LocalCluster.places(folder, ports.subList(0, 3), ports.subList(3, 6));
         try (var cluster = LocalCluster.start(places, List.of("--test-faults"), () -> {})) {

@@ -1,11 +1,11 @@
 package io.minidote.http;
 
-import io.minidote.replica.Failover;
 import io.minidote.replica.ReplicaAccess;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// Holds the requests for data of one connection as long as [Failover] requires.
+/// Holds the requests for data of one connection as long as [io.minidote.replica.Failover]
+/// requires.
 final class HttpAdmission {
     /// A connection that is accepted right after a freeze counts as older by this time. It may have
     /// waited in the system's queue, and this door does not see whether its client is still there.
