@@ -132,7 +132,7 @@ public final class Move {
         return phase != Phase.HELD && takesReads();
     }
 
-    /// Whether the node of this name refuses writes, whatever the phase.
+    /// Whether the node of this name refuses writes, in any phase.
     public boolean isReadOnly(String node) {
         var fact = ofNodes.get(node);
         return fact != null && fact.phase() == Phase.READ_ONLY;

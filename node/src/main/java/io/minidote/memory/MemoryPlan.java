@@ -11,7 +11,7 @@ public record MemoryPlan(long total, long base, long data) {
 
     private static final long MIB = 1 << 20;
 
-    /// A process needs this much, whatever its total is.
+    /// A process needs this much with any total.
     public static final long LEAST_TOTAL = 512 * MIB;
 
     /// The memory of the container or the machine, as the launcher has found it; otherwise 0.

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// A search equals a scan of its view, whatever the indexer has done so far. The seed chooses
+/// A search equals a scan of its view, at each stage of the indexing work. The seed chooses
 /// updates, faults, queries and the indexer's steps; replication and expiry run in real time.
 @Tag("slow")
 class ScanComparisonTest {
