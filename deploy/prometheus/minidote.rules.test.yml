@@ -41,7 +41,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: minidote, instance: a, member: c}
             exp_annotations:
-              summary: 'a and c do not hear each other'
+              summary: 'a and c cannot reach each other'
               description: 'Both go on working. Look at the network; if the member is gone for good, forget it.'
       - eval_time: 8m
         alertname: MinidoteMemberBehind
@@ -56,7 +56,7 @@ tests:
           - exp_labels: {severity: warning, job: minidote, instance: a}
             exp_annotations:
               summary: 'The data of a takes 90% of memory.max'
-              description: 'Beyond it updates are refused. Remove data, or raise memory.max and the heap.'
+              description: 'Beyond it updates are refused. Remove data, or give the node more memory.'
 
   # All is well at b.
   - interval: 1m
@@ -95,15 +95,15 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, instance: a, setting: peer.tls.ca}
             exp_annotations:
-              summary: 'peer.tls.ca of a ends in 1d 0h 0m 0s'
-              description: 'New connections fail after its end. Replace the file, for example by minidote-certificates --renew.'
+              summary: 'peer.tls.ca of a expires in 1d 0h 0m 0s'
+              description: 'New connections fail once it has expired. Replace the file, for example by minidote-certificates --renew.'
       - eval_time: 11m
         alertname: MinidoteCertificateExpired
         exp_alerts:
           - exp_labels: {severity: critical, instance: a, setting: redis.tls.certificate}
             exp_annotations:
-              summary: 'redis.tls.certificate of a has ended'
-              description: 'New connections fail after its end. Replace the file, for example by minidote-certificates --renew.'
+              summary: 'redis.tls.certificate of a has expired'
+              description: 'New connections fail once it has expired. Replace the file, for example by minidote-certificates --renew.'
       - eval_time: 11m
         alertname: MinidoteClockBehind
         exp_alerts:
@@ -126,7 +126,7 @@ tests:
           - exp_labels: {severity: critical, instance: a}
             exp_annotations:
               summary: 'The majority contradicts the data of a'
-              description: 'It is not ready, and gives its state to no member. Run minidote rebuild there.'
+              description: 'It is not ready, and no member copies its data. Run minidote rebuild there.'
       - eval_time: 2m
         alertname: MinidoteDataDiffers
         exp_alerts:

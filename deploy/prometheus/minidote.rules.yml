@@ -46,7 +46,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: 'The majority contradicts the data of {{ $labels.instance }}'
-          description: 'It is not ready, and gives its state to no member. Run minidote rebuild there.'
+          description: 'It is not ready, and no member copies its data. Run minidote rebuild there.'
 
       - alert: MinidoteDataDiffers
         expr: minidote_comparison_differing_keys > 0
@@ -114,16 +114,16 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.setting }} of {{ $labels.instance }} ends in {{ $value | humanizeDuration }}'
-          description: 'New connections fail after its end. Replace the file, for example by minidote-certificates --renew.'
+          summary: '{{ $labels.setting }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}'
+          description: 'New connections fail once it has expired. Replace the file, for example by minidote-certificates --renew.'
 
       - alert: MinidoteCertificateExpired
         expr: minidote_certificate_expiry_timestamp_seconds <= time()
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.setting }} of {{ $labels.instance }} has ended'
-          description: 'New connections fail after its end. Replace the file, for example by minidote-certificates --renew.'
+          summary: '{{ $labels.setting }} of {{ $labels.instance }} has expired'
+          description: 'New connections fail once it has expired. Replace the file, for example by minidote-certificates --renew.'
 
       - alert: MinidoteMemoryNearlyFull
         expr: minidote_memory_bytes{kind="data"} / ignoring(kind) minidote_memory_max_bytes > 0.85 unless minidote_memory_evicts == 1
@@ -131,7 +131,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: 'The data of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of memory.max'
-          description: 'Beyond it updates are refused. Remove data, or raise memory.max and the heap.'
+          description: 'Beyond it updates are refused. Remove data, or give the node more memory.'
 
       - alert: MinidoteNoMemoryForPeers
         expr: minidote_memory_holds_back_peers == 1
@@ -146,7 +146,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} and {{ $labels.member }} do not hear each other'
+          summary: '{{ $labels.instance }} and {{ $labels.member }} cannot reach each other'
           description: 'Both go on working. Look at the network; if the member is gone for good, forget it.'
 
       - alert: MinidoteMemberBehind
@@ -239,5 +239,5 @@ groups:
         expr: increase(minidote_troubles_total{kind=~".*malformed"}[15m]) > 0
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} receives messages that make no sense'
+          summary: '{{ $labels.instance }} receives malformed messages'
           description: 'They are not applied. Look at the network, and at the memory of the machines.'

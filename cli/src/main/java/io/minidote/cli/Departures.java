@@ -45,7 +45,7 @@ abstract class Departures extends NodeCommand {
     @Command(
             name = "leave",
             description = {
-                "Removes a running node from its cluster. The node holds its clients, waits until the reachable"
+                "Removes a running node from its cluster. The node pauses its clients, waits until the reachable"
                         + " members have all its data, leaves and stops. Meanwhile the command shows the"
                         + " members that it waits for.",
                 "",

@@ -10,17 +10,17 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "forget",
         description = {
-            "Removes a member that will not return, so that the others don't keep what it lacks. Any other"
+            "Removes a member that will not return, so that the others stop keeping updates for it. Any other"
                     + " member can carry this out.",
             "",
-            "Refused while any member hears the lost one, and unless more than half of all members are"
-                    + " reachable. If the lost node returns, it joins as a new replica. Updates that only"
+            "More than half of all members must be reachable, and none of them may still reach the lost"
+                    + " one. If the lost node returns, it joins as a new replica. Updates that only"
                     + " it had are then repeated, or listed in a file.",
             "",
             "Examples:",
             "  minidote forget n3",
             "  minidote forget n3#56b065cae0992f02 --at 6382",
-            "  minidote forget n3 --force        the other silent members are lost, too",
+            "  minidote forget n3 --force        all unreachable members are lost, too",
             "  minidote forget n3 --disk-destroyed"
         })
 final class ForgetCommand extends NodeCommand {
@@ -33,16 +33,16 @@ final class ForgetCommand extends NodeCommand {
     @Option(
             names = "--force",
             description =
-                    "Forget it although no majority of the members is reachable. If the silent members"
-                            + " still run elsewhere, one side will have to join the other again.")
+                    "Forget it although no majority of the members is reachable. If the unreachable members "
+                            + "still run elsewhere, one side will have to join the other again.")
     private boolean force;
 
     @Option(
             names = "--disk-destroyed",
             description =
-                    "Neither its disk nor a copy of its data exists, so the others may spend its rights of"
-                            + " each counter_b. Can also be stated later. If the data returns after all,"
-                            + " what the member had spent while cut off is spent twice.")
+                    "Neither its disk nor a copy of its data exists, so the others may spend its share of each "
+                            + "bounded counter. Can also be stated later. If the member returns after all, its share may "
+                            + "have been spent twice.")
     private boolean diskDestroyed;
 
     @Override

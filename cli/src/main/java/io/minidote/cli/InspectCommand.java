@@ -30,8 +30,7 @@ final class InspectCommand {
 
     @Command(
             name = "log",
-            description =
-                    "Shows the operation log: its segments, and what is in them, one frame a line.")
+            description = "Shows the operation log: its files, with one line for each transaction.")
     int log(
             @Parameters(
                             paramLabel = "DIR",

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
                     + " and job queues.",
             "",
             "  add PATTERN      makes keys strong, and waits until that is in force",
-            "  remove PATTERN   makes them causal again; needs a quorum",
+            "  remove PATTERN   makes them ordinary again; needs a quorum",
             "  list             the patterns, the leader and the voters",
             "  restart          continues with the reachable nodes after the loss of",
             "                   the majority; see docs/strong.md first",

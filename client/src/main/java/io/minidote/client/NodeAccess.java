@@ -47,7 +47,7 @@ public final class NodeAccess {
     @Option(
             names = "--tls-certificate",
             paramLabel = "FILE",
-            description = "A file in PEM with a certificate to show, where the node wants one.")
+            description = "A file in PEM with a client certificate, if the node requires one.")
     private @Nullable Path certificate;
 
     @Option(

@@ -98,7 +98,7 @@ final class DoorMetrics implements MultiCollector {
                 http.refusedClients.sum());
         metrics.counter(
                 "minidote_http_closed_connections",
-                "HTTP connections closed for limit.http-output: their clients took nothing.",
+                "HTTP connections closed for limit.http-output: their clients did not read.",
                 http.closedForOutput.sum());
         var durations = new ArrayList<HistogramDataPointSnapshot>();
         http.requests()

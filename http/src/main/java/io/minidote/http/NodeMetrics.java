@@ -90,7 +90,8 @@ final class NodeMetrics implements MultiCollector {
                         "replica", node.replica().self().toString(),
                         "cluster", "%016x".formatted(node.replica().cluster()),
                         "version", version));
-        metrics.gauge("minidote_uptime_seconds", "Age of the node.", seconds(node.up()));
+        metrics.gauge(
+                "minidote_uptime_seconds", "Time since the start of the node.", seconds(node.up()));
     }
 
     private static void updates(NodeStatistics node, MetricsBuilder metrics) {
@@ -115,7 +116,7 @@ final class NodeMetrics implements MultiCollector {
                 "minidote_requests_queued", "Requests that wait for the writer.", node.queued());
         metrics.gauge(
                 "minidote_requests_waiting",
-                "Requests that wait for updates that their clocks name.",
+                "Requests that wait for updates that their clients have seen at another node.",
                 node.replica().waitingRequests());
         metrics.gauge(
                 "minidote_transactions_open",
@@ -256,7 +257,7 @@ final class NodeMetrics implements MultiCollector {
         }
         metrics.gauge(
                 "minidote_member_unconfirmed_updates",
-                "Updates that a member has not confirmed; they cannot be forgotten before.",
+                "Updates that a member has not confirmed; their metadata stays in memory until then.",
                 MEMBER,
                 unconfirmed);
         metrics.gauge(
@@ -302,7 +303,7 @@ final class NodeMetrics implements MultiCollector {
         up.keySet().removeIf(node::hasDeparted);
         metrics.gauge(
                 "minidote_link_up",
-                "1 while this node and a member hear each other, else 0.",
+                "1 while the link to a member works in both directions, else 0.",
                 MEMBER,
                 up);
         metrics.gauge(
@@ -345,12 +346,12 @@ final class NodeMetrics implements MultiCollector {
                 roundTrips);
         metrics.counter(
                 "minidote_link_uncompressed_bytes",
-                "Bytes sent to a member, with the link's own, before compression.",
+                "Bytes sent to a member, including protocol overhead, before compression.",
                 MEMBER,
                 ofLinks(node, link -> link.line().plainBytes()));
         metrics.counter(
                 "minidote_link_wire_bytes",
-                "Bytes sent to a member, with the link's own, after compression.",
+                "Bytes sent to a member, including protocol overhead, after compression.",
                 MEMBER,
                 ofLinks(node, link -> link.line().wireBytes()));
         var bytes = new TreeMap<String, Number>();
@@ -455,12 +456,12 @@ final class NodeMetrics implements MultiCollector {
         var states = node.replica().states();
         metrics.counter(
                 "minidote_state_transfers",
-                "Whole states exchanged with members whose logs no longer reached back far enough.",
+                "Copies of all data to or from a member, for a node that is new or far behind.",
                 "direction",
                 new TreeMap<>(Map.of("in", states.fetched(), "out", states.given())));
         metrics.counter(
                 "minidote_state_transfer_bytes",
-                "Bytes of whole states exchanged with members.",
+                "Bytes of the copies of all data to or from a member.",
                 "direction",
                 new TreeMap<>(Map.of("in", states.bytesFetched(), "out", states.bytesGiven())));
     }
@@ -468,11 +469,11 @@ final class NodeMetrics implements MultiCollector {
     private static void faults(Faults faults, MetricsBuilder metrics) {
         metrics.gauge(
                 "minidote_held_origins",
-                "Origins whose updates wait behind one that can't be decoded or applied.",
+                "Replicas whose updates wait behind one that can't be decoded or applied.",
                 faults.held().size());
         metrics.gauge(
                 "minidote_forked_origins",
-                "Origins of which a peer has other updates than this node.",
+                "Replicas from which this node and a peer have received conflicting histories.",
                 faults.forks().stream().map(fork -> fork.upTo().replica()).distinct().count());
         metrics.gauge(
                 "minidote_disputed_claims",
@@ -495,7 +496,7 @@ final class NodeMetrics implements MultiCollector {
         counts.put("stranger refused", node.link().map(LinkStatus::strangers).orElse(0L));
         metrics.counter(
                 "minidote_troubles",
-                "Events that should not happen; what was dropped is fetched again.",
+                "Unexpected events, such as dropped or malformed messages, by their kind.",
                 "kind",
                 counts);
     }

@@ -48,7 +48,7 @@ final class ResourceMetrics implements MultiCollector {
         ends.forEach((setting, end) -> seconds.put(setting, end.getEpochSecond()));
         metrics.gauge(
                 "minidote_certificate_expiry_timestamp_seconds",
-                "Earliest end of the certificates in use, since 1970, by the setting that names their file.",
+                "Earliest expiry of the certificates in use, since 1970, by the setting that names their file.",
                 "setting",
                 seconds);
     }

@@ -55,7 +55,7 @@ interface DoorSettings {
                     "redis.tls.ca",
                     SettingType.FILE,
                     Optional.empty(),
-                    "a file in PEM with authorities: then clients need a certificate of one of them");
+                    "PEM file with certificate authorities; if set, each client needs a certificate signed by one of them");
 
     Setting<OpenPorts.Policy> UNPROTECTED_PORTS =
             new Setting<>(
@@ -184,7 +184,7 @@ interface DoorSettings {
                     "session.timeout",
                     SettingType.DURATION_LIKE_5_S,
                     Duration.ofSeconds(5),
-                    "maximum time that a request waits for its clock");
+                    "maximum time that a request waits for updates that its client has seen at another node");
 
     Setting<Duration> SCRIPT_TIMEOUT =
             new Setting<>(

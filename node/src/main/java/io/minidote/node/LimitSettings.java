@@ -63,7 +63,7 @@ interface LimitSettings {
                     "limit.transfers",
                     SettingType.count(1),
                     ExchangeLimits.DEFAULT.transfers(),
-                    "maximum peers that receive this node's whole state at the same time");
+                    "maximum peers that copy all data from this node at the same time");
 
     Setting<Long> LIMIT_INBOX =
             new Setting<>(
@@ -100,7 +100,7 @@ interface LimitSettings {
                     "limit.waiting-requests",
                     SettingType.count(1),
                     10_000,
-                    "maximum requests that wait for their clock, and as many that wait "
+                    "maximum requests that wait for missing updates (MINIDOTE.AFTER), and as many that wait "
                             + "for other members (WAIT)");
 
     Setting<Integer> LIMIT_EXPECTING_REQUESTS =
@@ -122,8 +122,8 @@ interface LimitSettings {
                     "limit.old-versions",
                     SettingType.amount(KIB),
                     new Amount.Share(25),
-                    "maximum memory, in bytes or as a share of the heap, of changed data that is kept as"
-                            + " it was, for readers that began earlier; beyond it, interactive transactions older than a second"
+                    "maximum memory, in bytes or as a share of the heap, of replaced values that are kept for "
+                            + "running reads; beyond it, interactive transactions older than a second"
                             + " are ended");
 
     Setting<Integer> LIMIT_WATCHES =
@@ -153,14 +153,14 @@ interface LimitSettings {
                     "limit.earlier-views",
                     SettingType.count(1),
                     2,
-                    "maximum views of earlier moments that exist at the same time");
+                    "maximum earlier moments that are loaded at the same time, as for MINIDOTE.AT");
 
     Setting<Amount> LIMIT_EARLIER_VIEW =
             new Setting<>(
                     "limit.earlier-view",
                     SettingType.amount(KIB),
                     new Amount.Share(5),
-                    "maximum memory of one view of an earlier moment, in bytes or as a share of the "
+                    "maximum memory for the data of one earlier moment, in bytes or as a share of the "
                             + "heap");
 
     Setting<Integer> LIMIT_EXPIRED =
@@ -198,9 +198,8 @@ interface LimitSettings {
                     "limit.http-output",
                     SettingType.bytes(MIB, MOST),
                     256 * MIB,
-                    "maximum size of replies and feeds queued for all HTTP clients; beyond it the"
-                            + " clients that have taken nothing for longest are disconnected,"
-                            + " feeds 5 s before others");
+                    "maximum size of replies and feeds queued for all HTTP clients; beyond it the clients that "
+                            + "have not read for the longest time are disconnected, feeds 5 s before others");
 
     Setting<Integer> LIMIT_ARGUMENTS =
             new Setting<>(

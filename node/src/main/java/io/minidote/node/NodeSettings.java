@@ -25,7 +25,7 @@ interface NodeSettings {
                     "paths.relative-to",
                     SettingType.word("current-folder", "config"),
                     "current-folder",
-                    "start of relative paths in the file of settings; config: the folder of that file");
+                    "base of relative paths in the settings file: current-folder, or config for the folder of that file");
 
     Setting<Duration> TRANSACTION_TIMEOUT =
             new Setting<>(
@@ -60,7 +60,7 @@ interface NodeSettings {
                     "clock.max-drift",
                     SettingType.DURATION_LIKE_5_S,
                     Duration.ofSeconds(60),
-                    "maximum difference of a peer's clock that is still followed");
+                    "maximum difference between the machines' clocks; a clock beyond it is reported as wrong");
 
     Setting<Duration> START_CATCH_UP =
             new Setting<>(
@@ -82,8 +82,8 @@ interface NodeSettings {
                     "connect.hand-back",
                     SettingType.SWITCH,
                     false,
-                    "when a member returns, closes the connections from its absence, so that a"
-                            + " load balancer leads them back");
+                    "when a member returns, closes the connections that were opened in its absence, so that a "
+                            + "load balancer can send their clients back to it");
 
     Setting<Duration> SHUTDOWN_TIMEOUT =
             new Setting<>(
@@ -133,6 +133,6 @@ interface NodeSettings {
                     "found",
                     SettingType.SWITCH,
                     false,
-                    "states that all other nodes are empty for good: this node founds "
-                            + "the cluster, or continues with its own data");
+                    "stops waiting for nodes that are empty or lost: this node creates the cluster, or "
+                            + "continues with its own data");
 }

@@ -86,14 +86,14 @@ interface PeerSettings {
                     "peer.compression",
                     SettingType.oneOf(LineOptions.Compression.class),
                     LineOptions.USUAL.compression(),
-                    "`auto` compresses for distant peers and on slow lines, `on` for all peers, `off` in neither direction");
+                    "`auto` compresses for distant peers and on slow links, `on` for all peers, `off` in neither direction");
 
     Setting<Bandwidth> PEER_MAX_RATE =
             new Setting<>(
                     "peer.max-rate",
                     new SettingType<>(Bandwidth.NOTATION, Bandwidth::parse, Bandwidth::toString),
                     LineOptions.USUAL.maxRate(),
-                    "most that this node sends to each peer, after compression, such as 20 Mbit/s");
+                    "maximum rate at which this node sends to each peer, after compression, such as 20 Mbit/s");
 
     Setting<List<Place>> JOIN =
             new Setting<>(
@@ -116,8 +116,8 @@ interface PeerSettings {
                     "join-expect",
                     SettingType.count(0),
                     0,
-                    "number of empty nodes that found a cluster after finding each other "
-                            + "by `join`; 0: a node with `join` never founds one");
+                    "number of empty nodes that must meet by `join` to create a cluster; 0: a node with `join` "
+                            + "waits for an existing cluster");
 
     Setting<Integer> WRITE_COPIES =
             new Setting<>(

@@ -34,8 +34,8 @@ public final class PortWarnings {
                 && OpenPorts.isReachable(peers)
                 && configuration.get(Setting.PEER_TLS_CERTIFICATE).isEmpty()) {
             open.add(
-                    ("peer.host is %s, so other machines can reach the port for peers, and whoever"
-                                    + " does can join and read all data: set peer.tls.certificate,"
+                    ("peer.host is %s, so other machines can reach the port for peers, and any program there can"
+                                    + " join and read all data: set peer.tls.certificate,"
                                     + " peer.tls.key and peer.tls.ca")
                             .formatted(peers));
         }

@@ -160,7 +160,7 @@ class ClusterStatusTest extends ClusterScenario {
 
     @Test
     void theManualTellsWhatEveryValueOfTheStatusMeans() throws IOException {
-        var page = Files.readString(SettingsPageTest.page().resolveSibling("monitoring.md"));
+        var page = Files.readString(SettingsPageTest.page().resolveSibling("status.md"));
         try (var nodes = new Nodes(folder, "a", "b").openAll()) {
             var status = JSON.readTree(told(nodes.get("a"), "status", "--json"));
             assertThat(names(status))

@@ -49,7 +49,7 @@ final class Listeners implements AutoCloseable {
         }
         if (channels.isEmpty()) {
             throw new IOException(
-                    "the Redis door cannot listen at %s: this machine has none of them"
+                    "the Redis API cannot listen at %s: this machine has none of them"
                             .formatted(hosts));
         }
     }
@@ -62,7 +62,7 @@ final class Listeners implements AutoCloseable {
         } else if (!host.optional()) {
             close();
             throw new IOException(
-                    "the Redis door cannot listen at %s:%d: %s"
+                    "the Redis API cannot listen at %s:%d: %s"
                             .formatted(host.name(), at, bound.cause().getMessage()),
                     bound.cause());
         }

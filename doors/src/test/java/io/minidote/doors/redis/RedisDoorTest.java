@@ -335,7 +335,7 @@ class RedisDoorTest extends OneDoor {
             var closing = CompletableFuture.runAsync(door::close);
             assertThat(waits.answer())
                     .isEqualTo(
-                            "-STOPPED the door is closing; whether it has happened is not known");
+                            "-STOPPED the port is closing; whether it has happened is not known");
             assertThat(waits.answer()).isEqualTo("closed");
             closing.get(30, TimeUnit.SECONDS);
         }
@@ -349,7 +349,7 @@ class RedisDoorTest extends OneDoor {
             assertThatThrownBy(() -> open(RedisDoorOptions.at(port), node))
                     .isInstanceOf(IOException.class)
                     .hasMessageStartingWith(
-                            "the Redis door cannot listen at 127.0.0.1:%d".formatted(port));
+                            "the Redis API cannot listen at 127.0.0.1:%d".formatted(port));
         }
     }
 

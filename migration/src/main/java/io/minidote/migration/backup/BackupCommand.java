@@ -30,9 +30,9 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "backup",
         description = {
-            "Saves all data of a running cluster in one file: the data that the node had at one moment,"
-                    + " with whole transactions and nothing without its cause. The cluster continues to"
-                    + " work. Of a database with shards it saves all, each at a moment of its own.",
+            "Saves all data of a running cluster in one file: a consistent snapshot of one node. "
+                    + "Clients can keep writing. With shards it saves all of them, each at a slightly different "
+                    + "moment.",
             "",
             "`minidote restore` brings it back, into this or another cluster. Users and their passwords"
                     + " are in the file only with --users. The patterns of strong keys are always in it.",

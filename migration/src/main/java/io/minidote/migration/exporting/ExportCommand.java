@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
         name = "export",
         description = {
             "Writes the data that a node has at one moment as an RDB file, which Redis 7.0 or later and"
-                    + " Valkey load. It lists everything that they can't hold. The file has all shards, each at a moment of its own.",
+                    + " Valkey load. It lists everything that they can't hold. The file has all shards, each read"
+                    + " at a slightly different moment.",
             "",
             "To move without stopping, let Redis follow a node by REPLICAOF, and then use --switch.",
             "",

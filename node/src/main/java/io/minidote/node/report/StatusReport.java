@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 /// people.
 ///
 /// Each group of values is one method here, one object in JSON and one line or table for people.
-/// `docs/monitoring.md` explains each value.
+/// `docs/status.md` explains each value.
 ///
 /// @param unready the reason why the node is not ready, even if it serves
 /// @param peakMemory peak memory of the data since the start, in bytes

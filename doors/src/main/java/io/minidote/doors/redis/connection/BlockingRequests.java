@@ -100,7 +100,7 @@ public final class BlockingRequests {
     void stop() {
         awaiting.filter(Awaited::isOpen)
                 .ifPresent(
-                        each -> each.waiting().accept(new Response.Stopped("the door is closing")));
+                        each -> each.waiting().accept(new Response.Stopped("the port is closing")));
     }
 
     /// A clock that a client waits for, and the time limit.

@@ -56,7 +56,7 @@ final class Backlog implements AutoCloseable {
             return;
         }
         if (!(change instanceof KeyChange.OfKey ofKey)) {
-            lose("this node has merged the whole state of another one");
+            lose("this node has copied all data from another one");
             return;
         }
         if (keys.isEmpty()) {

@@ -46,7 +46,7 @@ public final class Counters {
         var times = foreign.incrementAndGet();
         if (Long.bitCount(times) == 1) {
             LOG.warn(
-                    "closing {}: it sent POST or Host:, as a web page that attacks this door would"
+                    "closing {}: it sent POST or Host:, as a web page that attacks this port would"
                             + " (connections closed for this so far: {})",
                     client,
                     times);
