@@ -31,29 +31,61 @@ final class RehearseCommand implements Callable<Integer> {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    private static final List<List<String>> REQUESTS =
-            List.of(
-                    List.of("PING"),
-                    List.of("SET", "string", "value"),
-                    List.of("GET", "string"),
-                    List.of("INCR", "number"),
-                    List.of("SADD", "set", "member"),
-                    List.of("SMEMBERS", "set"),
-                    List.of("MULTI"),
-                    List.of("MINIDOTE.UPDATE", "b", "counter_pn", "counter", "increment", "1"),
-                    List.of("MINIDOTE.UPDATE", "b", "register_mv", "register", "assign", "value"),
-                    List.of("EXEC"),
-                    List.of("MINIDOTE.READ", "b", "counter_pn", "counter"),
-                    List.of("MINIDOTE.CLOCK"),
-                    List.of("MINIDOTE.ADMIN", "status"),
-                    List.of("INFO"));
+    /// The first use of a kind of command links its code, and other clients would wait for that.
+private static final String REQUESTS =
+            """
+            PING
+            SET string value EX 100
+            GET string
+            MGET string number
+            INCR number
+            EXPIRE number 100
+            TTL number
+            SADD set a b
+            SISMEMBER set a
+            SREM set b
+            SMEMBERS set
+            HSET hash a 1 b 2
+            HINCRBY hash a 1
+            HGET hash a
+            HDEL hash b
+            HGETALL hash
+            ZADD scores 1 a 2 b
+            ZINCRBY scores 1 a
+            ZREVRANK scores a
+            ZSCORE scores a
+            ZRANGE scores 0 -1 WITHSCORES
+            ZREM scores b
+            RPUSH list a b c
+            LPUSH list d
+            LTRIM list 0 2
+            LRANGE list 0 -1
+            RPOP list
+            XADD stream * a 1
+            XRANGE stream - +
+            PUBLISH channel message
+            EVAL return(redis.call('GET',KEYS[1])) 1 string
+            DEL number
+            MULTI
+            MINIDOTE.UPDATE b counter_pn counter increment 1
+            MINIDOTE.UPDATE b register_mv register assign value
+            EXEC
+            MINIDOTE.READ b counter_pn counter
+            MINIDOTE.CLOCK
+            MINIDOTE.ADMIN status
+            INFO
+            """;
 
-    @Override
+@Override
     public Integer call() throws IOException, InterruptedException {
         var folder = Files.createTempDirectory("minidote-rehearsal-");
-        try (var server = Server.open(configuration(folder))) {
-            use(server.redis().getPort());
-        } finally {
+        try {
+for (var start = 0; start < 2; start++) { // the second one reads a snapshot
+try (var server = Server.open(configuration(folder))) {
+use(server.redis().getPort());
+}
+}
+} finally {
             Folders.delete(folder);
         }
         return ExitCode.OK.number();
@@ -86,8 +118,7 @@ final class RehearseCommand implements Callable<Integer> {
                 }
                 Thread.sleep(Duration.ofMillis(10));
             }
-            for (var request : REQUESTS) {
-                if (connection.call(request) instanceof Reply.Failure(var why)) {
+            for (var request : REQUESTS.lines().toList()) { if (connection.call(List.of(request.split(" "))) instanceof Reply.Failure(var why)) {
                     throw new CommandFailed(
                             ExitCode.FAILED,
                             "the rehearsal was answered %s to %s".formatted(why, request));

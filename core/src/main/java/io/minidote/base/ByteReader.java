@@ -1,5 +1,6 @@
 package io.minidote.base;
 
+import java.util.Arrays;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
@@ -253,4 +254,10 @@ public class ByteReader {
             throw malformed(position, what, remaining() + " bytes left");
         }
     }
+
+/// Whether the bytes from `from` up to `to` come again, `gap` bytes behind the position.
+public boolean repeats(int from, int to, int gap) {
+var at = position + gap;
+return to - from <= limit - at && Arrays.equals(array, from, to, array, at, at + to - from);
+}
 }

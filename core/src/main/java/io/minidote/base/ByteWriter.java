@@ -127,7 +127,11 @@ public class ByteWriter {
         ByteCopies.put(whole, target, offset, length());
     }
 
-    public Bytes toBytes() {
+    public void copyTo(byte[] target, int offset) {
+System.arraycopy(large.isEmpty() ? buffer : toArray(), 0, target, offset, length());
+}
+
+public Bytes toBytes() {
         return Bytes.owning(toArray());
     }
 

@@ -14,7 +14,10 @@ public final class SortedPairs {
     /// Number of pairs whose nodes are loaded together.
     private static final int TOGETHER = 32;
 
-    private static final Node[] LEAF = {};
+    /// At most 2 to this power of pairs wait to be added.
+private static final int COMING_BITS = 19;
+
+private static final Node[] LEAF = {};
 
     @FunctionalInterface
     public interface Visitor {
@@ -129,7 +132,12 @@ public final class SortedPairs {
     /// How often a pair occurs beyond the first time.
     private final Map<Pair, Integer> repeated = new HashMap<>(); // never iterated
 
-    /// The pairs of [#removeSoon].
+    /// The pairs of [#addSoon].
+private long[] coming = {};
+
+private int comingCount;
+
+/// The pairs of [#removeSoon].
     private final long[] leaving = new long[2 * TOGETHER];
 
     private int leavingCount;
@@ -146,6 +154,7 @@ public final class SortedPairs {
     public void clear() {
         root = new Node(new long[0], LEAF);
         repeated.clear();
+comingCount = 0;
         leavingCount = 0;
     }
 
@@ -170,7 +179,40 @@ public final class SortedPairs {
         }
     }
 
-    /// Removes one occurrence of a pair, and returns whether there was one.
+    /// Adds a pair, at the latest before the next query. Many pairs are added faster in their order,
+/// because each finds the nodes of the one before it in the processor's cache.
+public void addSoon(long first, long second) {
+if (2 * comingCount == coming.length) {
+coming = Arrays.copyOf(coming, Math.max(2 * TOGETHER, 2 * coming.length));
+}
+coming[2 * comingCount] = first;
+coming[2 * comingCount + 1] = second;
+if (++comingCount == 1 << COMING_BITS) {
+addComing();
+}
+}
+
+/// Adds the pairs of [#addSoon] now.
+public void settle() {
+if (coming.length > 0) {
+addComing();
+coming = new long[0];
+}
+}
+
+/// Sorts by the lower bits of the first numbers. A wrong order only costs time.
+private void addComing() {
+var order = new long[comingCount];
+Arrays.setAll(order, i -> coming[2 * i] << COMING_BITS | i);
+Arrays.sort(order);
+for (var each : order) {
+var index = (int) each & (1 << COMING_BITS) - 1;
+add(coming[2 * index], coming[2 * index + 1]);
+}
+comingCount = 0;
+}
+
+/// Removes one occurrence of a pair, and returns whether there was one.
     public boolean remove(long first, long second) {
         removeLeaving();
         if (isRepeated(first, second)) {
@@ -201,7 +243,8 @@ public final class SortedPairs {
     /// Most nodes are not in the processor's cache. So all searches descend together, and the
     /// processor waits once for each level.
     private void removeLeaving() {
-        var count = leavingCount;
+        settle();
+var count = leavingCount;
         if (count == 0) {
             return;
         }

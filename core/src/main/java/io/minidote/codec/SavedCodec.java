@@ -1,5 +1,7 @@
 package io.minidote.codec;
 
+import io.minidote.clock.ReplicaNumbers;
+import java.util.function.Supplier;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
@@ -73,7 +75,12 @@ public final class SavedCodec {
         return new Chunks(saved, chunkBytes);
     }
 
-    static Bytes writeHeader(SavedState saved, int version) {
+    /// Whether a state with this first chunk is no [draft][DraftCodec].
+public static boolean isPlainHeader(Bytes chunk) {
+return chunk.length() > 0 && chunk.at(0) == VERSION;
+}
+
+static Bytes writeHeader(SavedState saved, int version) {
         var out = new CausalWriter();
         out.writeByte(version);
         out.writeVarint(saved.appends());
@@ -172,10 +179,11 @@ public final class SavedCodec {
         /// Number of written answers, and of keys in finished buckets.
         private long written;
 
-        private Optional<Consumer<ByteBuffer>> early = Optional.empty();
+        private final CausalWriter out;
 
         private Chunks(SavedState saved, int chunkBytes) {
             this.chunkBytes = chunkBytes;
+out = new CausalWriter(chunkBytes + (chunkBytes >> 2));
             answers = saved.view().answers();
             objects = saved.view().objects();
             all = answers.size() + objects.buckets().stream().mapToLong(objects::size).sum();
@@ -184,7 +192,7 @@ public final class SavedCodec {
         }
 
         Chunks draining(Consumer<ByteBuffer> into) {
-            early = Optional.of(into);
+            out.drainInto(into);
             return this;
         }
 
@@ -212,30 +220,30 @@ public final class SavedCodec {
             if (!hasNext()) {
                 throw new NoSuchElementException("no chunk is left");
             }
-            var out = new CausalWriter(chunkBytes + (chunkBytes >> 2));
-            early.ifPresent(out::drainInto);
-            while (out.total() < chunkBytes && hasNext()) {
+            out.truncate(0, 0);
+var end = out.total() + chunkBytes;
+while (out.total() < end && hasNext()) {
                 if (hasAnswers()) {
                     writeAnswer(answers.byTime().at((int) written), answers, out);
                     written++;
                 } else {
-                    writeObjects(out);
+                    writeObjects(end);
                 }
             }
             return rest(out);
         }
 
-        private void writeObjects(CausalWriter out) {
+        private void writeObjects(long end) {
             if (place == 0) {
                 bucket = buckets.remove();
             }
-            place = objects.send(bucket, place, new ObjectWriter(out, chunkBytes));
+            place = objects.send(bucket, place, new ObjectWriter(out, end));
             written += place == 0 ? objects.size(bucket) : 0;
         }
     }
 
     /// Writes objects until the writer has `most` bytes.
-    private record ObjectWriter(CausalWriter out, int most) implements Objects.Sink {
+    private record ObjectWriter(CausalWriter out, long most) implements Objects.Sink {
 
         @Override
         public boolean isFull() {
@@ -336,7 +344,10 @@ public final class SavedCodec {
                 first = false;
                 return Decoded.of(reader, this::readHeader);
             }
-            replaces &= chunk.length() > 0;
+            if (isAtObjects()) {
+return accept(decoderOf(chunk).get());
+}
+replaces &= chunk.length() > 0;
             return Decoded.of(
                     reader,
                     in -> {
@@ -409,13 +420,28 @@ public final class SavedCodec {
             answers = more;
         }
 
-        /// Whether all further chunks contain only objects and all are kept, so that [#readObjects]
+        /// Whether all further chunks contain only objects and all are kept, so that [#decoderOf]
         /// can decode them.
         public boolean isAtObjects() {
             return whole && !first && !replaces && answersLeft == 0;
         }
 
-        /// Adds the objects of the next chunk.
+        /// The task that checks the objects of a chunk. This is most of the work of reading a
+/// state. Chunks are independent, so any thread can do it.
+public Supplier<Decoded<List<SavedObjects>>> decoderOf(Bytes chunk) {
+var numbers = objects.numbers();
+return () -> Decoded.of(new CausalReader(chunk), in -> readObjects(in, numbers));
+}
+
+/// Takes the result of the next chunk's [decoder][#decoderOf].
+public Decoded<Integer> accept(Decoded<List<SavedObjects>> chunk) {
+return switch (chunk) {
+case Decoded.Value<List<SavedObjects>>(var saved) -> accept(saved);
+case Decoded.Malformed<List<SavedObjects>>(var at, var expected, var found) -> new Decoded.Malformed<>(at, expected, found);
+};
+}
+
+/// Adds the objects of the next chunk.
         public Decoded<Integer> accept(List<SavedObjects> chunk) {
             Invariant.check(isAtObjects(), "%s answers come first", answersLeft);
             var count = 0;
@@ -460,13 +486,6 @@ public final class SavedCodec {
                 return true;
             }
             objects.beginLoading(key.bucket(), 0);
-            if (object.state() instanceof StringValue string) {
-                var plain = string.plainStamp();
-                if (plain.isPresent()
-                        && objects.takesPlainString(key.bucket(), key.key(), string.value())) {
-                    return objects.assign(key.bucket(), key.key(), string.value(), plain.get()) > 0;
-                }
-            }
             if (!objects.get(key).equals(key.type().empty())) {
                 return false;
             }
@@ -476,25 +495,20 @@ public final class SavedCodec {
         }
     }
 
-    /// Checks the objects of a chunk with nothing else. This is most of the work of reading a
-    /// state. Chunks are independent, so any thread can do it.
-    public static Decoded<List<SavedObjects>> readObjects(Bytes chunk) {
-        return Decoded.of(new CausalReader(chunk), SavedCodec::readObjects);
-    }
-
-    private static List<SavedObjects> readObjects(CausalReader in) {
-        var all = new ArrayList<SavedObjects>();
-        var latest = new SavedObjects(Bytes.EMPTY, in, 0);
+    private static List<SavedObjects> readObjects(CausalReader in, ReplicaNumbers numbers) {
+var all = new ArrayList<SavedObjects>();
+        var latest = new SavedObjects(Bytes.EMPTY, numbers, 0);
         while (in.remaining() > 0) {
             var type = FrameCodec.readType(in);
-            var bucket = in.readBytes(latest.bucket());
+            var bucketFrom = in.position();
+var bucket = in.readBytes(latest.bucket());
             if (all.isEmpty() || bucket != latest.bucket()) {
                 // A large bucket fills whole chunks, and its records are a quarter longer.
                 var capacity = all.isEmpty() ? Math.min(in.remaining(), CHUNK_BYTES) / 4 * 5 : 0;
-                latest = new SavedObjects(bucket, in, capacity);
+                latest = new SavedObjects(bucket, numbers, capacity);
                 all.add(latest);
             }
-            latest.read(type, in);
+            latest.read(type, bucketFrom, in);
         }
         return all;
     }

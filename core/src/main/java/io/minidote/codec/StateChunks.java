@@ -1,5 +1,6 @@
 package io.minidote.codec;
 
+import java.util.function.ObjIntConsumer;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
@@ -114,6 +115,7 @@ public final class StateChunks {
         private final SavedCodec.Reader state;
         private final List<Bytes> unit = new ArrayList<>();
         private long unitBytes;
+private int units;
         private boolean ended;
 
         /// @param known its objects are used in place of equal decoded ones, so that two similar
@@ -125,6 +127,11 @@ public final class StateChunks {
 
         /// Decodes the next chunk. The value is the number of objects that it completes.
         public Decoded<Integer> accept(StateChunk chunk) {
+return accept(chunk, (_, _) -> {});
+}
+
+/// @param completed receives the unit that the chunk ends, and its number; 0 is the header
+public Decoded<Integer> accept(StateChunk chunk, ObjIntConsumer<Bytes> completed) {
             Invariant.check(!ended, "a chunk follows the last one");
             unit.add(chunk.bytes());
             unitBytes += chunk.bytes().weight();
@@ -135,7 +142,8 @@ public final class StateChunks {
             var whole = joined(unit);
             unit.clear();
             unitBytes = 0;
-            return state.accept(whole);
+            completed.accept(whole, units++);
+return state.accept(whole);
         }
 
         /// The memory of the decoded unit. It grows with every chunk.

@@ -356,19 +356,16 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
         var start = in.position();
         if (in.skip(1)) {
             var replica = in.readReplica();
-            var counter = in.readVarint();
-            var time = in.readVarint();
-            var bytes = in.readBytes();
-            if (skipsNothings(in)) {
-                out.writeVarint(1);
-                out.writeReplica(replica);
-                out.writeVarint(counter);
-                out.writeVarint(time);
-                out.writeBytes(bytes);
-                out.writeVarint(0);
-                out.writeVarint(0);
-                out.writeVarint(0);
-                return;
+            var from = in.position();
+in.readVarint(); // counter
+in.readVarint(); // time
+var length = (int) in.readVarint();
+in.returnTo(in.position() + length);
+if (skipsNothings(in)) {
+out.writeVarint(1);
+out.writeReplica(replica);
+out.writeRaw(in.all(), from, in.position());
+return;
             }
         }
         in.returnTo(start);

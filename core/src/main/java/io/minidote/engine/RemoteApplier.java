@@ -269,6 +269,7 @@ final class RemoteApplier {
     }
 
     void state(ReplicaId from, PeerMessage.State chunk) {
+context.stateFetcher.copy().want(context.delivered().isEmpty());
         context.stateFetcher
                 .received(from, chunk, context.steadyTime)
                 .ifPresent(theirs -> beginMerge(from, theirs));
@@ -318,11 +319,14 @@ final class RemoteApplier {
             endMerge(!isFirst);
             return;
         }
-        var budget =
-                isFirst && !context.isReadable()
-                        ? Long.MAX_VALUE
-                        : MESSAGES_IN_SLICE * context.settings.limits().messageBytes();
-        var objects = new ArrayList<Objects.Entry<?, ?, ?>>();
+        if (isFirst && !context.isReadable()) {
+current.merge.all(context.delivered());
+adopt(current, false);
+return;
+}
+context.stateFetcher.copy().drop();
+var budget = MESSAGES_IN_SLICE * context.settings.limits().messageBytes();
+var objects = new ArrayList<Objects.Entry<?, ?, ?>>();
         var isComplete =
                 current.merge.slice(
                         context.delivered(), budget, current.drafts ? objects::add : _ -> {});
@@ -372,7 +376,12 @@ final class RemoteApplier {
         context.blockedUpdates.merged();
         context.outbox.countMerge();
         context.changed = true;
-        context.outbox.emit(new Action.Adopt(context.saved()));
+        if (context.state.level() >= DraftCodec.LEVEL && context.state.answers().size() == view.answers().size()) {
+context.stateFetcher.copy().keep();
+} else {
+context.stateFetcher.copy().drop();
+}
+context.outbox.emit(new Action.Adopt(context.saved()));
         context.note("took over the state of " + donor);
         context.broadcast.resume(this::deliver);
         evictor.merged(current.merge.fragments());

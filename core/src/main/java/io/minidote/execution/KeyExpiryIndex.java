@@ -69,10 +69,7 @@ public final class KeyExpiryIndex {
 
     /// Changes the time of a key, and resumes it.
     void move(Location location, long from, long to) {
-        var bucket = buckets.get(location.bucket());
-        if (bucket == null) {
-            bucket = add(location.bucket());
-        }
+        var bucket = bucketOf(location);
         var address = address(bucket, location);
         if (from != NONE) {
             bucket.entries--;
@@ -93,7 +90,22 @@ public final class KeyExpiryIndex {
         }
     }
 
-    private Numbered add(Bytes name) {
+    /// Adds one of many keys of a saved state.
+void enter(Location location, long time) {
+var bucket = bucketOf(location);
+bucket.entries++;
+entries.addSoon(time, address(bucket, location));
+}
+
+/// Does the work that [#enter] has left to the next query.
+void settle() { entries.settle(); }
+
+private Numbered bucketOf(Location location) {
+var bucket = buckets.get(location.bucket());
+return bucket == null ? add(location.bucket()) : bucket;
+}
+
+private Numbered add(Bytes name) {
         var number = PersistentMap.place(name);
         while (names.putIfAbsent(number, name) != null) {
             number = number + 1 & 0xFFFF_FFFFL;
@@ -210,14 +222,16 @@ public final class KeyExpiryIndex {
     /// Passes the keys that expire after `from` and up to `upTo` to `action`, which must not change
     /// objects.
     void forEachBetween(long from, long upTo, BiConsumer<Location, Slot> action) {
-        if (from < upTo) {
+        if (from < upTo && entries.ceiling(from + 1) <= upTo) {
             new Search(upTo, Integer.MAX_VALUE, _ -> true, action).run(entries, from + 1);
         }
     }
 
     /// The same for the keys of [#upTo], without those that are only [left over][Leftovers].
     public void forEachUpTo(long millis, int most, BiConsumer<Location, Slot> action) {
-        new Search(millis, most, _ -> true, action).run(entries, 0);
+        if (entries.ceiling(0) <= millis) {
+new Search(millis, most, _ -> true, action).run(entries, 0);
+}
     }
 
     /// Reads the records of entries, several at a time. Keys that share a place are found together,

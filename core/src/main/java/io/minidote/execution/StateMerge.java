@@ -78,6 +78,9 @@ public final class StateMerge {
     private Consumer<Objects.Entry<?, ?, ?>> out = _ -> {};
     private long work;
 
+/// Whether the result is the other state, and only lacks its indexes.
+private boolean isCopy;
+
     /// Begins a merge, which must end by [#finish] or [#abandon].
     ///
     /// @param fragments examines each merged key; null if neither side evicts
@@ -124,12 +127,18 @@ public final class StateMerge {
         }
         owed = 0;
         here = Objects.NONE;
-
+result.expiryIndex().keys().settle();
         var _ = result.objects(); // a growing bucket becomes a table while that is cheap
         return round.isEmpty();
     }
 
-    private void advance(long budget) {
+    /// Merges all keys, in place of all slices. [#finish] must come before the next update.
+public void all(VectorClock mine) {
+isCopy = mine.isEmpty() && fragments == null;
+var _ = slice(mine, Long.MAX_VALUE, _ -> {});
+}
+
+private void advance(long budget) {
         while (!round.isEmpty() && (work < budget || owed > 0)) {
             if (!round.element().advance()) {
                 round.remove();
@@ -144,9 +153,11 @@ public final class StateMerge {
         changedCount = 0;
     }
 
-    private Task walkTheirs(Bytes bucket) {
-        var place = new long[] {PersistentMap.START};
-        return () -> {
+    private Task walkTheirs(Bytes bucket) { var place = new long[] {PersistentMap.START}; return () -> {
+if (isCopy) {
+theirs.objects().forEachIndexed(bucket, (key, there) -> result.enter(new Location(bucket, key), there, counted));
+return false;
+}
             place[0] =
                     theirs.objects()
                             .keys(bucket)

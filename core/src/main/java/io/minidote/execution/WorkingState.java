@@ -286,7 +286,7 @@ public final class WorkingState implements BaseState {
         if (slot.isUnstable()) {
             stabilizer.enter(location, slot);
         }
-        expiryIndex.changed(location, Slot.EMPTY, slot);
+        expiryIndex.enter(location, slot);
     }
 
     private void index(Location location, Slot before, Slot after) {

@@ -1,5 +1,6 @@
 package io.minidote.state;
 
+import io.minidote.clock.ReplicaNumbers;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
@@ -145,26 +146,6 @@ public final class ObjectsBuilder implements Weighed {
         return slot(key.bucket(), key.key()).get(key.type(), time);
     }
 
-    /// Whether [#assign] has the same result at a key as applying an assignment, as far as a cheap
-    /// check can tell: the key is empty, or has only a plain string that the assignment has seen.
-    public boolean takesPlainString(Bytes bucket, Bytes key, Bytes string) {
-        if (string.length() > SlotForm.LONGEST_PLAIN) {
-            return false;
-        }
-        var mark = touch(bucket).mark(key);
-        return mark == KeyMap.Editor.NO_VALUE || mark == SlotForm.PLAIN_STRING;
-    }
-
-    /// Puts a string at a key that [takes it][#takesPlainString].
-    ///
-    /// @return change of the number of keys: 1 or 0
-    public int assign(Bytes name, Bytes key, Bytes string, Stamp stamp) {
-        var value = touch(name).value();
-        value.clear();
-        SlotForm.writePlainString(string, stamp, value);
-        return write(key, SlotForm.PLAIN_STRING);
-    }
-
     /// Adds the records of a snapshot without decoding them, if their bucket is or becomes a table.
     ///
     /// @return the objects that are not added: their keys are in use, or share a place
@@ -175,13 +156,28 @@ public final class ObjectsBuilder implements Weighed {
         var before = keys.size();
         weight -= weight(name, before, keys);
         var left = new ArrayList<Objects.Entry<?, ?, ?>>();
-        keys.load(saved.records(), record -> saved.decode(record, left::add));
-        weight += weight(name, keys.size(), keys);
-        uncounted += keys.size() - before;
-        return left;
-    }
+        var records = saved.records();
+count(KeyCount.NONE, saved.count());
+var indexWeight = new long[] {saved.indexWeight()};
+keys.load(records, record -> {
+var slot = FORM.read(records.value(record));
+count(slot.count(HybridTime.ZERO), KeyCount.NONE);
+indexWeight[0] -= slot.indexWeight();
+slot.forEach(name, records.key(record), left::add);
+});
+weight += weight(name, keys.size(), keys);
+weight += latest.orElseThrow().isWeighed() ? indexWeight[0] : 0;
+return left;
+}
 
-    /// Announces keys of a saved state, which has one bucket after the other. A large bucket
+/// A copy of the [numbers][KeyMap.Editor#numbers] of the bucket that was used last.
+public ReplicaNumbers numbers() {
+var copy = new ReplicaNumbers();
+latest.ifPresent(bucket -> copy.extendTo(bucket.keys().numbers()));
+return copy;
+}
+
+/// Announces keys of a saved state, which has one bucket after the other. A large bucket
     /// becomes a table early, and stays one without views until the next bucket begins.
     ///
     /// @param more the number of keys that the bucket is about to get
@@ -196,22 +192,6 @@ public final class ObjectsBuilder implements Weighed {
             touched.put(name, keys);
             latest = Optional.of(new Touched(name, keys));
         }
-    }
-
-    /// Puts the bytes in [KeyMap.Editor#value] into the bucket that was used last.
-    private int write(Bytes key, int mark) {
-        var bucket = latest.orElseThrow();
-        var keys = bucket.keys();
-        var before = keys.size();
-        var weighed = keys.weight();
-        keys.write(key, mark);
-        if (before == 0) {
-            weight += weight(bucket.name(), keys.size(), keys);
-        } else if (bucket.isWeighed()) {
-            weight += keys.weight() - weighed;
-        }
-        uncounted += keys.size() - before;
-        return keys.size() - before;
     }
 
     /// @return change of the number of keys: 1, 0 or -1

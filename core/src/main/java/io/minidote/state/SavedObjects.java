@@ -1,42 +1,45 @@
 package io.minidote.state;
 
+import io.minidote.crdt.DataTypes;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
-import io.minidote.crdt.DataTypes;
-import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.store.RecordBatch;
+import io.minidote.crdt.Key;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
 
-/// The checked objects that follow each other in a chunk of a snapshot, all of one bucket. Small
-/// ones become records, which a table only has to copy.
+/// The checked objects that follow each other in a chunk of a saved state, all of one bucket. The
+/// objects of a small key become one record, which a table only has to copy.
 public final class SavedObjects {
-
-    private static final int STRING = DataTypes.number(StringValue.TYPE);
 
     private final Bytes bucket;
     private final RecordBatch records;
-
     private final CausalWriter kept;
     private final List<Objects.Entry<?, ?, ?>> others = new ArrayList<>();
 
-    /// @param in the reader of the chunk
+    // The sums over all records.
+    private KeyCount count = KeyCount.NONE;
+    private long indexWeight;
+
+    /// @param numbers for the replicas in records; further replicas are added to them
     /// @param capacity the expected bytes of the objects
-    public SavedObjects(Bytes bucket, CausalReader in, int capacity) {
+    public SavedObjects(Bytes bucket, ReplicaNumbers numbers, int capacity) {
         this.bucket = bucket;
-        kept = new CausalWriter(in.numbers());
-        records = new RecordBatch(in.numbers(), capacity);
+        kept = new CausalWriter(numbers);
+        records = new RecordBatch(numbers, capacity);
     }
 
     public Bytes bucket() {
         return bucket;
     }
 
+    /// The number of records and other objects.
     public int size() {
         return records.size() + others.size();
     }
@@ -45,62 +48,73 @@ public final class SavedObjects {
         return records;
     }
 
+    /// The keys of the records, before any has expired.
+    KeyCount count() {
+        return count;
+    }
+
+    /// See [Slot#indexWeight].
+    long indexWeight() {
+        return indexWeight;
+    }
+
     /// The objects that are no records.
     public List<Objects.Entry<?, ?, ?>> others() {
         return others;
     }
 
-    /// Passes the object of a record to `action`.
-    void decode(int record, Consumer<Objects.Entry<?, ?, ?>> action) {
-        ObjectsBuilder.FORM
-                .read(records.value(record))
-                .forEach(bucket, records.key(record), action);
-    }
-
-    /// Reads and checks the key and the state of the next object.
-    public void read(DataType<?, ?, ?> type, CausalReader in) {
-        var start = in.position();
-        var keyLength = in.readCount("bytes of a key");
-        var keyFrom = in.position();
-        var keyTo = keyFrom + keyLength;
-        if (type == StringValue.TYPE && keyLength <= in.remaining()) {
-            in.returnTo(keyTo);
-            if (StringValue.checkPlain(in, SlotForm.LONGEST_PLAIN)
-                    && RecordBatch.takes(keyLength, in.position() - keyTo)) {
-                records.add(
-                        in.all(),
-                        keyFrom,
-                        keyTo,
-                        STRING,
-                        keyTo,
-                        in.position(),
-                        SlotForm.PLAIN_STRING);
-                return;
-            }
-        }
-        in.returnTo(start);
-        read(new Key<>(bucket, in.readBytes(), type), in);
-    }
-
-    private <S extends Crdt<S, O, E>, O, E> void read(Key<S, O, E> key, CausalReader in) {
-        var decoded = Objects.Entry.read(key, in);
-        var slot = Slot.EMPTY.with(key.type(), decoded.state());
-        var mark = ObjectsBuilder.FORM.mark(slot);
-        var length = key.key().length();
+    /// Reads and checks the next key with its objects.
+    ///
+    /// @param type of the first object
+    /// @param bucketFrom the position of the bucket's name, which has been read
+    public void read(DataType<?, ?, ?> type, int bucketFrom, CausalReader in) {
+        var key = in.readBytes();
+        var keyTo = in.position();
         kept.clear();
-        kept.writeRaw(key.key());
-        if (mark != 0
-                && ObjectsBuilder.FORM.write(slot, kept)
-                && RecordBatch.takes(length, kept.length() - length)) {
-            var bytes = kept.toBytes();
-            records.add(bytes, 0, length, bytes.at(length), length + 1, bytes.length(), mark);
+        if (type == StringValue.TYPE
+                && StringValue.checkPlain(in, SlotForm.LONGEST_PLAIN)
+                && !continues(in, bucketFrom, keyTo)
+                && RecordBatch.takes(key.length(), 2 * SlotForm.LONGEST_PLAIN)) {
+            in.returnTo(keyTo);
+            SlotForm.copyPlainString(in, kept);
+            records.add(key, kept, SlotForm.PLAIN_STRING);
+            count = count.plus(KeyCount.lasting());
             return;
         }
-        var last = records.size() - 1;
-        if (last >= 0 && records.key(last).equals(key.key())) { // such as a time to live
-            decode(last, others::add);
-            records.removeLast();
+        in.returnTo(keyTo);
+        var slot = readInto(Slot.EMPTY, new Key<>(bucket, key, type), in);
+        while (continues(in, bucketFrom, keyTo)) {
+            var start = in.position();
+            var next = DataTypes.numbered(in.readByte());
+            if (next.isEmpty() || slot.has(next.get())) {
+                in.returnTo(start); // the caller finds the fault
+                break;
+            }
+            in.returnTo(in.position() + keyTo - bucketFrom);
+            slot = readInto(slot, new Key<>(bucket, key, next.get()), in);
         }
-        others.add(decoded);
+        add(key, slot, in.position() - keyTo);
+    }
+
+    /// Whether the next object repeats the names of bucket and key behind its type.
+    private static boolean continues(CausalReader in, int from, int to) {
+        return in.repeats(from, to, 1);
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Slot readInto(
+            Slot slot, Key<S, O, E> key, CausalReader in) {
+        return slot.with(key.type(), Objects.Entry.read(key, in).state());
+    }
+
+    private void add(Bytes key, Slot slot, int savedLength) {
+        if (RecordBatch.takes(key.length(), savedLength)
+                && ObjectsBuilder.FORM.write(slot, kept)
+                && RecordBatch.takes(key.length(), kept.length())) {
+            records.add(key, kept, ObjectsBuilder.FORM.mark(slot));
+            count = count.plus(slot.count(HybridTime.ZERO));
+            indexWeight += slot.indexWeight();
+        } else {
+            slot.forEach(bucket, key, others::add);
+        }
     }
 }

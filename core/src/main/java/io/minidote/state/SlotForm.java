@@ -37,14 +37,13 @@ final class SlotForm implements Form<Slot> {
         return slot.state(0).exists() ? UNINDEXED : 0;
     }
 
-    /// Writes a slot with the plain string that results from an assignment.
-    static void writePlainString(Bytes bytes, Stamp stamp, CausalWriter out) {
-        out.writeVarint(STRING);
-        StringValue.writePlain(bytes, stamp, out);
-    }
+    /// Writes a slot with the plain string that follows in a saved state.
+static void copyPlainString(CausalReader in, CausalWriter out) {
+out.writeVarint(STRING);
+StringValue.TYPE.copyState(in, out);
+}
 
-    @Override
-    public boolean write(Slot slot, CausalWriter out) {
+@Override public boolean write(Slot slot, CausalWriter out) {
         for (var i = 0; i < slot.size(); i++) {
             if (!write(slot.type(i), slot.state(i), out)) {
                 return false;

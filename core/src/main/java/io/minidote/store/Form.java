@@ -14,7 +14,7 @@ public interface Form<V> {
 
     V read(CausalReader in);
 
-    /// Writes a value with a [mark][#mark] again, for other numbers of replicas.
+    /// Writes a value again, for other numbers of replicas.
     default void copy(CausalReader in, CausalWriter out) {
         var _ = write(read(in), out);
     }

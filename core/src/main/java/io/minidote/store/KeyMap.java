@@ -1,5 +1,6 @@
 package io.minidote.store;
 
+import io.minidote.clock.ReplicaNumbers;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
@@ -181,7 +182,10 @@ public interface KeyMap<V extends Weighed> extends Weighed {
             return 0;
         }
 
-        /// The writer for the next [#write].
+        /// The numbers that records have for replicas. A batch with these is loaded fastest.
+default ReplicaNumbers numbers() { return ReplicaNumbers.NONE; }
+
+/// The writer for the next [#write].
         default CausalWriter value() {
             throw new IllegalStateException("only a table has marks");
         }

@@ -1,5 +1,6 @@
 package io.minidote.store;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.clock.CausalReader;
@@ -28,7 +29,8 @@ public final class RecordBatch {
     private static final int FACTS = 5;
 
     private final ReplicaNumbers numbers;
-    private byte[] bytes;
+    private final int capacity;
+private byte[] bytes = {};
     private int length;
     private int[] facts = new int[16 * FACTS];
     private int size;
@@ -37,7 +39,7 @@ public final class RecordBatch {
     /// @param capacity the expected bytes of all records
     public RecordBatch(ReplicaNumbers numbers, int capacity) {
         this.numbers = numbers;
-        bytes = new byte[capacity];
+        this.capacity = capacity;
     }
 
     /// Whether a record may have these lengths.
@@ -46,24 +48,22 @@ public final class RecordBatch {
                 && valueLength < LONGEST - Records.HEADER - keyLength;
     }
 
-    /// Adds a record that it [#takes]. Its value is the byte `first`, followed by the bytes of
-    /// `source` from `from` up to `to`.
-    ///
-    /// @param mark see [Form#mark]; not 0
-    public void add(Bytes source, int keyFrom, int keyTo, int first, int from, int to, int mark) {
-        var keyLength = keyTo - keyFrom;
-        var valueLength = 1 + to - from;
-        var end = length + Blocks.bytes(Records.kind(keyLength, valueLength));
+    /// Adds a record that it [#takes].
+///
+/// @param mark see [Form#mark]
+public void add(Bytes key, ByteWriter value, int mark) {
+var keyLength = key.length();
+var valueLength = value.length();
+var end = length + Blocks.bytes(Records.kind(keyLength, valueLength));
         if (end > bytes.length || (size + 1) * FACTS > facts.length) {
             grow(end);
         }
         var at = length + Records.HEADER;
         Records.writeHeader(bytes, length, VERSION, mark, keyLength, valueLength);
-        source.copyTo(keyFrom, keyTo, bytes, at);
-        bytes[at + keyLength] = (byte) first;
-        source.copyTo(from, to, bytes, at + keyLength + 1);
-        var own = size++ * FACTS;
-        facts[own + PLACE] = (int) PersistentMap.placeOfHash(source.hashCode(keyFrom, keyTo));
+        key.copyTo(bytes, at);
+value.copyTo(bytes, at + keyLength);
+var own = size++ * FACTS;
+        facts[own + PLACE] = Places.place(key);
         facts[own + START] = length;
         facts[own + KEY_LENGTH] = keyLength;
         facts[own + VALUE_LENGTH] = valueLength;
@@ -73,7 +73,7 @@ public final class RecordBatch {
 
     private void grow(int end) {
         if (end > bytes.length) {
-            bytes = Arrays.copyOf(bytes, Math.max(end, 2 * bytes.length));
+            bytes = Arrays.copyOf(bytes, Math.max(Math.max(end, capacity), 2 * bytes.length));
         }
         if ((size + 1) * FACTS > facts.length) {
             facts = Arrays.copyOf(facts, 4 * facts.length);
@@ -82,11 +82,6 @@ public final class RecordBatch {
 
     public int size() {
         return size;
-    }
-
-    public void removeLast() {
-        length = start(size - 1);
-        size--;
     }
 
     public Bytes key(int index) {

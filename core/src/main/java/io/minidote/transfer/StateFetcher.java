@@ -80,6 +80,7 @@ public final class StateFetcher {
     private final SavedCodec.Known known;
     private final Layout layout;
     private final TransferOutput out;
+private final StateCopy copy;
     private Optional<Transfer> current = Optional.empty();
 
     /// The reason why the last state did not fit.
@@ -113,7 +114,10 @@ public final class StateFetcher {
         this.known = known;
         this.layout = layout;
         this.out = out;
-    }
+copy = new StateCopy(out);
+}
+
+public StateCopy copy() { return copy; }
 
     /// The transfer in progress.
     public Optional<Status.Transfer> transfer() {
@@ -230,7 +234,7 @@ public final class StateFetcher {
         while (transfer.ahead.containsKey(transfer.next)) {
             var chunk = transfer.ahead.pollFirstEntry().getValue();
             bytes += chunk.bytes().length();
-            if (transfer.reader.accept(chunk) instanceof Decoded.Malformed<Integer> malformed) {
+            if (transfer.reader.accept(chunk, copy::add) instanceof Decoded.Malformed<Integer> malformed) {
                 out.hold(
                         new Action.Note(
                                 "the state of %s makes no sense and is not taken: chunk %d, %s"
@@ -282,8 +286,8 @@ public final class StateFetcher {
         notBefore = now.plus(Durations.times(retryAfter, PATIENCE));
     }
 
-    public void tick(Instant now) {
-        if (current.isEmpty()) {
+    public void tick(Instant now) { if (current.isEmpty()) {
+copy.drop();
             return;
         }
         var transfer = current.get();

@@ -204,7 +204,7 @@ class SavedCodecTest {
             var taken =
                     apart
                                     && reader.isAtObjects()
-                                    && SavedCodec.readObjects(chunk)
+                                    && reader.decoderOf(chunk).get()
                                             instanceof
                                             Decoded.Value<List<SavedObjects>>(var objects)
                             ? reader.accept(objects)
@@ -294,7 +294,7 @@ class SavedCodecTest {
         var reader = new SavedCodec.Reader();
         chunks.forEach(reader::accept);
         assertThat(reader.accept(chunks.getLast())).asString().contains("each object once");
-        if (SavedCodec.readObjects(chunks.getLast())
+        if (reader.decoderOf(chunks.getLast()).get()
                 instanceof Decoded.Value<List<SavedObjects>>(var objects)) {
             assertThat(reader.accept(objects)).asString().contains("each object once");
         }

@@ -232,7 +232,7 @@ final class Cluster {
                                 betweenSlices.run();
                                 step(new Input.Drafted(slice));
                             });
-                    case Action.DropDraft() -> {}
+                    case Action.DropDraft(), Action.DraftCopy _ -> {}
                     case Action.ToGroup _, Action.OfFailover _ -> {}
                     case Action.Hash(var job) ->
                             fetched.add(() -> step(new Input.Hashed(job.run())));

@@ -180,7 +180,7 @@ class KeptObjectsTest {
         var encoded = 0L;
         for (var chunk : chunks(own)) {
             if (reader.isAtObjects()
-                    && SavedCodec.readObjects(chunk)
+                    && reader.decoderOf(chunk).get()
                             instanceof Decoded.Value<List<SavedObjects>>(var objects)) {
                 encoded +=
                         objects.stream().mapToInt(some -> some.size() - some.others().size()).sum();

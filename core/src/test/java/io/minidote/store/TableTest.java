@@ -1,5 +1,6 @@
 package io.minidote.store;
 
+import io.minidote.base.ByteWriter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -120,9 +121,10 @@ class TableTest extends KeyMapContract {
         var expected = table(Layout.TINY);
         for (var key : keys) {
             var value = key.equals("long") ? "x".repeat(600) : key.repeat(key.length() % 3);
-            var source = Bytes.of(key + value);
-            batch.add(source, 0, key.length(), '>', key.length(), source.length(), 1);
-            expected.put(Bytes.of(key), Bytes.of(">" + value));
+            var written = new ByteWriter();
+written.writeRaw(Bytes.of(">" + value));
+batch.add(Bytes.of(key), written, 1);
+expected.put(Bytes.of(key), Bytes.of(">" + value));
         }
         var table = table(Layout.TINY);
         var earlier = hasViews ? table.build() : KeyMap.<Bytes>empty();

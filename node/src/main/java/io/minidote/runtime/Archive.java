@@ -60,7 +60,12 @@ public final class Archive {
     /// The room for clocks and members in the snapshot of a merge.
     private static final int DRAFT_HEADER = 64 << 10;
 
-    private volatile boolean capturing;
+    /// The bytes of a peer's state that may wait for the disk, and those that do.
+private static final long MOST_UNWRITTEN = 8 << 20;
+
+private final AtomicLong unwritten = new AtomicLong();
+
+private volatile boolean capturing;
 
     /// Whether the disk has no room for more segments, so that a snapshot is due.
     private volatile boolean pressed;
@@ -300,12 +305,8 @@ public final class Archive {
 
     /// Writes objects of a merged state in the background, and then runs `done`.
     void draft(Incarnation incarnation, List<Objects.Entry<?, ?, ?>> objects, Runnable done) {
-        if (draft == null) {
-            pace.hurry();
-            draft = new SnapshotDraft(incarnation.snapshots(), DRAFT_HEADER);
-        }
-        var open = draft;
-        later(
+        var open = openDraft(incarnation);
+later(
                 incarnation,
                 () -> {
                     open.add(objects);
@@ -313,7 +314,27 @@ public final class Archive {
                 });
     }
 
-    private interface DiskWork {
+    /// Writes a unit of a peer's state in the background. Waits if the disk lags behind the peer.
+void draftCopy(Incarnation incarnation, Bytes unit) {
+var open = openDraft(incarnation);
+if (unwritten.getAndAdd(unit.length()) > MOST_UNWRITTEN) {
+saver.join();
+}
+later(incarnation, () -> {
+open.copy(unit);
+unwritten.addAndGet(-unit.length());
+});
+}
+
+private SnapshotDraft openDraft(Incarnation incarnation) {
+if (draft == null) {
+pace.hurry();
+draft = new SnapshotDraft(incarnation.snapshots(), DRAFT_HEADER);
+}
+return draft;
+}
+
+private interface DiskWork {
         void run() throws IOException;
     }
 

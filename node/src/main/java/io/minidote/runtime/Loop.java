@@ -201,7 +201,7 @@ public final class Loop implements Runnable {
     }
 
     private boolean mayRest() {
-        return !pacing.expectsClients(System.nanoTime())
+        return !pacing.defersMessages(System.nanoTime())
                 && !node.strong.group().isRunning()
                 && !node.options.memory().isScarce()
                 && node.incarnation().replica().isIdle(REST);

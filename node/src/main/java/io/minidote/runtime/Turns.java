@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import io.minidote.link.LinkStatus;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.broadcast.Frame;
@@ -228,6 +229,7 @@ final class Turns {
 
     private void inspected(Status seen) {
         memory.inspected(seen);
+node.link.ifPresent(link -> pacing.noteDistance(shortestRoundTrip(link.status())));
         node.writer.noteMemory(seen.memory().used());
         capacities.tell(
                 node.clock.now(),
@@ -240,7 +242,11 @@ final class Turns {
         }
     }
 
-    /// Carries out actions. If they appended anything, steps the replica again, which then releases
+    private static Duration shortestRoundTrip(LinkStatus link) {
+return link.peers().values().stream().filter(LinkStatus.Peer::connected).map(peer -> peer.line().roundTrip().orElse(Duration.ZERO)).min(Duration::compareTo).orElse(Duration.ZERO);
+}
+
+/// Carries out actions. If they appended anything, steps the replica again, which then releases
     /// replies and messages.
     private void perform(List<Action> wanted) throws IOException {
         var actions = wanted;
@@ -306,7 +312,8 @@ final class Turns {
                 node.failover.perform(decision);
                 openIfReadable();
             }
-            case Action.DropDraft() -> node.archive.dropDraft();
+            case Action.DraftCopy(var unit) -> node.archive.draftCopy(node.incarnation(), unit);
+case Action.DropDraft() -> node.archive.dropDraft();
             case Action.Note(var text) -> LOG.info(text);
             case Action.Renew(var why) -> renewing = Optional.of(why);
             case Action.Adopt adopt ->

@@ -14,9 +14,12 @@ final class IncrementalSync implements DiskFile {
     /// Bytes between two syncs on a quick disk.
     private static final long SHORTEST_INTERVAL = 1 << 20;
 
-    /// After a slower sync the next interval is twice as long. On such a disk, many syncs would
-    /// delay the file until the log has no room.
-    static final Duration SLOW_SYNC = Duration.ofMillis(20);
+    /// A sync of this many bytes is slow on most disks, and so no reason for a longer interval.
+private static final long LONGEST_INTERVAL = 4 << 20;
+
+/// After a slower sync the next interval is twice as long. On such a disk, many syncs would
+/// delay the file until the log has no room.
+static final Duration SLOW_SYNC = Duration.ofMillis(20);
 
     private final DiskFile file;
     private final LongSupplier nanoTime;
@@ -57,7 +60,7 @@ final class IncrementalSync implements DiskFile {
             var began = nanoTime.getAsLong();
             sync();
             var isSlow = nanoTime.getAsLong() - began > SLOW_SYNC.toNanos();
-            interval = isSlow ? 2 * interval : SHORTEST_INTERVAL;
+            interval = isSlow ? Math.min(2 * interval, LONGEST_INTERVAL) : SHORTEST_INTERVAL;
         }
     }
 

@@ -19,6 +19,7 @@ public final class SnapshotDraft {
     private @Nullable DiskFile file;
     private SnapshotFormat.@Nullable Writer writer;
     private boolean isDropped;
+private boolean isCopy;
 
     /// @param headerBytes the room for clocks and members
     public SnapshotDraft(Snapshots snapshots, int headerBytes) {
@@ -28,19 +29,36 @@ public final class SnapshotDraft {
 
     /// Writes objects, which replace earlier ones. Drops the draft if the disk is full.
     public void add(List<Objects.Entry<?, ?, ?>> objects) throws IOException {
-        if (isDropped || objects.isEmpty()) {
-            return;
-        }
-        isDropped = true; // after any failure the file may lack objects
+        if (!objects.isEmpty()) {
+write(open -> open.write(() -> DraftCodec.objects(objects, open::writeEarly)));
+}
+}
+
+/// Writes the next chunk of a whole saved state, from its second one on. Such a draft gets no
+/// other objects.
+public void copy(Bytes chunk) throws IOException {
+if (!isCopy) {
+isCopy = true;
+write(open -> open.write(Bytes.EMPTY));
+}
+write(open -> open.write(chunk));
+}
+
+private interface Content {
+void writeTo(SnapshotFormat.Writer writer) throws IOException;
+}
+
+private void write(Content content) throws IOException {
+if (isDropped) { return; }
+isDropped = true; // after any failure the file may lack objects
         try {
             if (writer == null) {
                 file = disk.create(NAME, 0);
                 writer = new SnapshotFormat.Writer(file, 0);
                 writer.write(Bytes.owning(new byte[headerBytes]));
             }
-            var open = writer;
-            open.write(() -> DraftCodec.objects(objects, open::writeEarly));
-            isDropped = false;
+            content.writeTo(writer);
+isDropped = false;
         } catch (DiskFull _) {
             drop();
         }
@@ -57,7 +75,7 @@ public final class SnapshotDraft {
             return false;
         }
         try {
-            for (var chunk : DraftCodec.end(saved)) {
+            for (var chunk : isCopy ? List.<Bytes>of() : DraftCodec.end(saved)) {
                 writer.write(chunk);
             }
             writer.finish();

@@ -20,6 +20,10 @@ final class SnapshotFormat {
     private static final int HEADER = 24;
     private static final int CHUNK_HEADER = 16;
     private static final int FOOTER = 32;
+
+/// A chunk up to this length is joined with its header, which saves a write.
+private static final int LONGEST_COPIED = 64 << 10;
+
     private static final int CHUNK = 'C' << 24 | 'H' << 16 | 'N' << 8 | 'K';
     private static final int END = 'D' << 24 | 'O' << 16 | 'N' << 8 | 'E';
 
@@ -114,9 +118,10 @@ final class SnapshotFormat {
         /// Writes a chunk, or its rest.
         void write(Bytes chunk) throws IOException {
             var length = Math.addExact(early, chunk.length());
-            var behindHeader = early == 0 ? chunk : Bytes.EMPTY;
-            if (early == 0) {
-                crc.update(chunk.asBuffer());
+            var isCopied = early == 0 && length <= LONGEST_COPIED;
+var behindHeader = isCopied ? chunk : Bytes.EMPTY;
+if (isCopied) {
+crc.update(chunk.asBuffer());
             } else {
                 writePiece(chunk.asBuffer());
             }

@@ -104,15 +104,8 @@ public final class Snapshots {
     /// @return whether there were others
     public synchronized boolean keepNewest() throws IOException {
         var names = names();
-        if (names.size() < 2) {
-            return false;
-        }
-        try {
-            stored(names.getFirst()).check(Progress.SILENT);
-        } catch (CorruptFile _) {
-            return false;
-        }
-        for (var name : names.subList(1, names.size())) {
+        if (names.size() < 2 || !isWhole(names.getFirst())) { return false; }
+for (var name : names.subList(1, names.size())) {
             disk.delete(name);
         }
         return true;
@@ -175,18 +168,30 @@ public final class Snapshots {
     /// @throws CorruptFile if damaged snapshots leave no way to start
     public Optional<StoredSnapshot> newest(
             long logFrom, Consumer<CorruptFile> broken, Progress progress) throws IOException {
-        var last = Optional.<CorruptFile>empty();
+return readNewest(logFrom, broken, snapshot -> { snapshot.check(progress); return snapshot; });
+}
+
+/// Reads a snapshot to its end.
+@FunctionalInterface
+public interface Loader<T> {
+T load(StoredSnapshot snapshot) throws IOException;
+}
+
+/// As [#newest], but the loading finds the damage, so that a snapshot is read only once.
+public <T> Optional<T> readNewest(long logFrom, Consumer<CorruptFile> broken, Loader<T> loader) throws IOException {
+var last = Optional.<CorruptFile>empty();
         for (var name : names()) {
             var logIndex = SnapshotFormat.logIndex(name);
             if (logIndex < logFrom) {
                 break;
             }
             try {
-                var snapshot = stored(name);
-                snapshot.check(progress);
-                return Optional.of(snapshot);
-            } catch (CorruptFile corrupt) {
-                broken.accept(corrupt);
+return Optional.of(loader.load(stored(name)));
+} catch (CorruptFile corrupt) {
+if (isWhole(name)) {
+throw corrupt; // its content is unknown here, perhaps of a later release
+}
+broken.accept(corrupt);
                 last = Optional.of(corrupt);
             }
         }
@@ -201,7 +206,16 @@ public final class Snapshots {
                         .formatted(disk.path("."), logFrom));
     }
 
-    private long size(String name) throws IOException {
+    private boolean isWhole(String name) throws IOException {
+try {
+stored(name).check(Progress.SILENT);
+return true;
+} catch (CorruptFile _) {
+return false;
+}
+}
+
+private long size(String name) throws IOException {
         try (var file = disk.open(name)) {
             return file.size();
         }

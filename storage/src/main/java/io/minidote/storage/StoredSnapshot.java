@@ -119,7 +119,7 @@ public final class StoredSnapshot {
                 if (next.isPresent()
                         && coming.size() < (next.get().length() > LARGE_CHUNK ? 1 : ahead)) {
                     var chunk = next.get();
-                    coming.add(CompletableFuture.supplyAsync(() -> SavedCodec.readObjects(chunk)));
+                    coming.add(CompletableFuture.supplyAsync(reader.decoderOf(chunk)));
                     if (chunk.length() > LARGE_CHUNK) {
                         take(coming.remove().join(), reader);
                     }
@@ -132,12 +132,7 @@ public final class StoredSnapshot {
 
         private void take(Decoded<List<SavedObjects>> objects, SavedCodec.Reader reader)
                 throws CorruptFile {
-            var why =
-                    switch (objects) {
-                        case Decoded.Value<List<SavedObjects>>(var chunk) -> reader.accept(chunk);
-                        case Decoded.Malformed<List<SavedObjects>> malformed -> malformed;
-                    };
-            if (why instanceof Decoded.Malformed<?> malformed) {
+            if (reader.accept(objects) instanceof Decoded.Malformed<?> malformed) {
                 throw new CorruptFile(path, 0, "a chunk " + malformed);
             }
         }

@@ -26,9 +26,9 @@ class IncrementalSyncTest {
     void aSlowDiskGetsFewSyncsUntilItIsQuickAgain() throws IOException {
         disk.slowSyncs = 4;
 
-        write(33);
+        write(17);
 
-        assertThat(disk.mibAtSyncs).containsExactly(1, 3, 7, 15, 31, 32, 33);
+        assertThat(disk.mibAtSyncs).containsExactly(1, 3, 7, 11, 15, 16, 17);
     }
 
     @Test

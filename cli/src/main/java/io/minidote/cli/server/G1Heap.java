@@ -42,7 +42,9 @@ final class G1Heap implements HeapRoom.Heap {
     @SuppressWarnings("UnusedVariable") // the compiler must not remove the allocation
     private volatile byte[] garbage = {};
 
-    private int least = -1;
+    private final long idleMillis = Long.parseLong(option("G1PeriodicGCInterval"));
+private long spacedMillis = idleMillis;
+private int least = -1;
     private int most = -1;
 
     private G1Heap() {}
@@ -68,8 +70,16 @@ final class G1Heap implements HeapRoom.Heap {
         return options.getVMOption(name).getValue();
     }
 
-    @Override
-    public long size() {
+    /// Lets G1 mark an idle heap more rarely if it is large.
+void spaceIdleMarkings() {
+var millis = idleMillis * (1 + content() / (64 << 20));
+if (millis != spacedMillis) {
+spacedMillis = millis;
+options.setVMOption("G1PeriodicGCInterval", Long.toString(millis));
+}
+}
+
+@Override public long size() {
         return Runtime.getRuntime().totalMemory();
     }
 

@@ -19,7 +19,10 @@ final class HeapRoom {
 
     static final long LEAST_ROOM = 8 << 20;
 
-    /// G1 frees the garbage that a marking has found within this number of young collections.
+    /// With less in these looks, a node counts as idle.
+private static final long ACTIVE = 16 << 20;
+
+/// G1 frees the garbage that a marking has found within this number of young collections.
     private static final int COLLECTIONS_TO_FREE = 10;
 
     private static final int MOST_COMPACTIONS = 6;
@@ -71,6 +74,7 @@ final class HeapRoom {
     private long compiledMillis;
 
     private boolean isBusy;
+private boolean isLoading;
 
     private long markings = -1;
     private long totalAtMarking;
@@ -107,7 +111,10 @@ final class HeapRoom {
         ceiling = bytes;
     }
 
-    /// Collects the whole heap, and returns the memory beyond its limit.
+    /// While a node reads its data, nearly all old objects stay alive.
+void setLoading(boolean isLoading) { this.isLoading = isLoading; }
+
+/// Collects the whole heap, and returns the memory beyond its limit.
     ///
     /// @param compacts whether the garbage between live objects must go, too
     void relieve(boolean compacts) throws InterruptedException {
@@ -162,8 +169,13 @@ final class HeapRoom {
 
     private boolean isTooLarge(long size, long room) {
         var spare = isBusy ? room / 4 : room;
-        return size > Math.max(live + room, smallest) + spare;
-    }
+        return size > Math.max(live + room, smallest) + Math.max(spare, leastGain());
+}
+
+/// A marking takes time in proportion to the data, so it must return a share of the process.
+private long leastGain() {
+return (live + heap.outside()) / (generation.recent() >= ACTIVE ? 8 : 32);
+}
 
     private boolean isFreed(long total) {
         return total - totalAtMarking
@@ -181,7 +193,7 @@ final class HeapRoom {
             live = heap.content();
             var room = aim(total, recent);
             heap.mark(live + room, live + room);
-            if (isBusy || before - heap.size() < room / 2) {
+            if (isBusy || before - heap.size() < Math.max(room / 2, leastGain())) {
                 break;
             }
         }
@@ -202,8 +214,11 @@ final class HeapRoom {
             lowest = content;
         }
         lowest = Math.min(lowest, content);
-        live = isFreed(total) ? lowest : Math.min(live, lowest);
-        var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + live / 2));
+        live = isLoading || isFreed(total) ? lowest : Math.min(live, lowest);
+        var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + live / (isLoading ? 2 : 4)));
+if (recent >= ACTIVE) {
+room = Math.max(room, live / 3); // a fuller heap would be marked at each collection
+}
         var allowed = Math.max(LEAST_ROOM, ceiling - live);
         room = Math.min(room, allowed);
         var least = Math.max(0, live + room - content);
@@ -211,7 +226,7 @@ final class HeapRoom {
             least = 0; // G1 counts new objects as used, and would grow beyond the limit
         }
         // The upper bound of a busy node is loose: memory that comes back costs page faults.
-        var most = Math.min(isBusy ? 2 * room : room, allowed);
+        var most = Math.min(isBusy ? room + young : room, allowed);
         heap.keepFree((int) (100 * least / (live + room)), (int) (100 * most / (live + most)));
         return room;
     }

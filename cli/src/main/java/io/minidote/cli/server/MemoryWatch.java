@@ -1,5 +1,7 @@
 package io.minidote.cli.server;
 
+import io.minidote.replica.ReplicaAccess.Serving;
+import java.util.function.BooleanSupplier;
 import com.sun.management.ThreadMXBean;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.RedisDoor;
@@ -35,7 +37,7 @@ final class MemoryWatch {
     /// The rest between two collections, in lengths of the first.
     private static final int REST_TO_WORK = 4;
 
-    private record Served(MemoryGuard guard, RedisDoor door) {}
+    private record Served(MemoryGuard guard, RedisDoor door, BooleanSupplier isLoading) {}
 
     private final MemoryPlan plan;
     private final Thread sizer =
@@ -59,7 +61,7 @@ final class MemoryWatch {
 
     /// The node has read its data.
     void guard(Server server) {
-        served = new Served(server.node().memoryGuard(), server.redisDoor());
+        served = new Served(server.node().memoryGuard(), server.redisDoor(), () -> server.node().serving() instanceof Serving.NotYet);
         LockSupport.unpark(sizer);
     }
 
@@ -164,11 +166,14 @@ final class MemoryWatch {
             var now = runtime.getUptime();
             room.limitTo(Math.max(free, ceiling - free / 2));
             if (now >= nextLook) {
+var known = served;
+room.setLoading(known == null || known.isLoading().getAsBoolean());
                 room.look(
                         threads.getTotalThreadAllocatedBytes()
                                 - threads.getCurrentThreadAllocatedBytes(),
                         now);
-                nextLook = runtime.getUptime() + LOOK_MILLIS;
+                heap.spaceIdleMarkings();
+nextLook = runtime.getUptime() + LOOK_MILLIS;
             }
             var node = served;
             var isWanted =

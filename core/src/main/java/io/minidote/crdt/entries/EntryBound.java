@@ -1,5 +1,6 @@
 package io.minidote.crdt.entries;
 
+import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,10 @@ record EntryBound(VectorClock dots, int named, @Nullable ResetIndex index) {
                     : new EntryBound(
                             dots, named + 1, index == null ? null : index.withNamed(place, size));
         }
-        var changed = wasNamed && index != null ? index.withoutNamed(place, named - 1) : index;
+        if (!wasNamed && index == null && more instanceof Dot only && dots.contains(only)) {
+return this; // as for most entries of a saved state
+}
+var changed = wasNamed && index != null ? index.withoutNamed(place, named - 1) : index;
         var clock = dots;
         for (var dot : more.list()) {
             clock = clock.with(dot);

@@ -24,7 +24,7 @@ final class CatchUpWait {
         this.context = context;
         this.presence = presence;
         this.round = round;
-        deadline = context.steadyTime.plus(atMost);
+        deadline = presence.now().plus(atMost); // the merge of a large state is no time of waiting
         progressed = round.began;
     }
 
@@ -41,7 +41,7 @@ final class CatchUpWait {
         if (missing != before || missing > 0 && isReceiving(members)) {
             progressed = presence.now();
         }
-        var isLate = !context.steadyTime.isBefore(deadline);
+        var isLate = !presence.now().isBefore(deadline);
         if (!isLate && !presence.isOlder(progressed, STUCK_AFTER)) {
             return false;
         }

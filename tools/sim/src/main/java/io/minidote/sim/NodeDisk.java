@@ -252,7 +252,13 @@ final class NodeDisk {
         draft.add(objects);
     }
 
-    void dropDraft() throws IOException {
+    void draftCopy(Bytes unit) throws IOException {
+if (drafted.isEmpty()) { drafted.add(Bytes.EMPTY); }
+drafted.add(unit);
+draft.copy(unit);
+}
+
+void dropDraft() throws IOException {
         draft.drop();
         drafted.clear();
         draft = new SnapshotDraft(snapshots, DRAFT_HEADER);
@@ -261,8 +267,10 @@ final class NodeDisk {
     private boolean completeDraft(SavedState saved) throws IOException {
         var header = DraftCodec.header(saved, DRAFT_HEADER);
         if (header.isPresent() && !drafted.isEmpty()) {
-            drafted.addFirst(header.get());
-            drafted.addAll(DraftCodec.end(saved));
+            if (drafted.getFirst().length() > 0) { // a copy has its answers
+drafted.addAll(DraftCodec.end(saved));
+}
+drafted.addFirst(header.get());
             var reader = new SavedCodec.Reader();
             drafted.forEach(reader::accept);
             var read = reader.finish().view();
