@@ -103,7 +103,8 @@ public final class ByteTree implements Weighed {
         sorted.sort();
         var entry = new TreeEntry(emptyLeaf(), 0);
         for (var i = 0; i < size; i++) {
-            entry.leaf = sorted.leaf(i);
+            sorted.expect(i);
+entry.leaf = sorted.leaf(i);
             entry.index = sorted.index(i);
             action.accept(entry);
         }

@@ -234,7 +234,8 @@ public final class TreeEditor {
             var size = TreeLeaf.size(leaf);
             var done = 0;
             for (; next < end; next++) {
-                var page = changes.leaf(next);
+                changes.expect(next);
+var page = changes.leaf(next);
                 var index = changes.index(next);
                 if (next + 1 < end && compare(page, index, next + 1) == 0) {
                     continue;
