@@ -1,5 +1,8 @@
 package io.minidote.base;
 
+import java.util.stream.LongStream;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -20,7 +23,7 @@ class SortedPairsTest {
         for (var i = 0; i < 90_000; i++) {
             var pair = random.nextLong(4L * range);
             if (random.nextInt(10) < (i / 30_000 == 1 ? 1 : 8)) {
-                pairs.add(pair / 4, pair % 4);
+                if (i % 3 == 0) { pairs.add(pair / 4, pair % 4); } else { pairs.addSoon(pair / 4, pair % 4); }
                 counts.merge(pair, 1, Integer::sum);
             } else {
                 pair =
@@ -50,4 +53,15 @@ class SortedPairsTest {
         assertThat(drained).isEqualTo(counts);
         assertThat(pairs.isEmpty()).isTrue();
     }
+
+@Test
+void morePairsThanMayWaitAreAllAddedInOrder() {
+var pairs = new SortedPairs();
+var firsts = new Random(1).longs(530_000).map(each -> each >> (each & 15)).toArray();
+Arrays.stream(firsts).forEach(first -> pairs.addSoon(first, 0));
+var walked = LongStream.builder();
+pairs.walk(Long.MIN_VALUE, (first, _) -> { walked.add(first); return true; });
+Arrays.sort(firsts);
+assertThat(walked.build().toArray()).isEqualTo(firsts);
+}
 }

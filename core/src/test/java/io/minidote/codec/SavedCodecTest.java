@@ -1,5 +1,7 @@
 package io.minidote.codec;
 
+import io.minidote.state.Slot;
+import io.minidote.crdt.Expiry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -112,7 +114,7 @@ class SavedCodecTest {
         return chunks;
     }
 
-    /// Plain strings, others, and sets, some of which share a key.
+    /// Plain strings, others, and sets, some of which share a key or expire.
     private static void fill(ObjectsBuilder... builders) {
         var random = new Random(3);
         for (var i = 0; i < 3_000; i++) {
@@ -127,7 +129,11 @@ class SavedCodecTest {
             var string = new Key<>(bucket, name, StringValue.TYPE);
             var set = new Key<>(bucket, name, AddWinsSet.TYPE);
             var add = new AddWinsSet.Operation.Add(List.of(Bytes.of(i)));
-            for (var builder : builders) {
+            var expiry = new Key<>(bucket, name, Expiry.TYPE);
+for (var builder : builders) {
+if (i % 5 == 0) {
+builder.put(expiry, builder.get(expiry).apply(new Expiry.Operation.ExpireAt(i + 1L), stamp));
+}
                 if (i % 4 == 0) {
                     builder.put(set, builder.get(set).apply(add, stamp));
                 } else {
@@ -169,7 +175,27 @@ class SavedCodecTest {
     }
 
     @Test
-    void aPlainStringMayStandThereOnce() {
+void loadedRecordsHaveTheirIndexEntriesAndWeights() {
+var values = Objects.NONE.builder();
+fill(values);
+var reader = new SavedCodec.Reader(Layout.TINY);
+SavedCodec.write(saved(values.build()), 1_000).forEachRemaining(reader::accept);
+var read = reader.finish().view().objects();
+var emptied = read.resume();
+for (var bucket : read.buckets()) {
+assertThat(indexed(read, bucket)).isNotEmpty().containsExactlyInAnyOrderElementsOf(indexed(values.build(), bucket));
+read.keys(bucket).forEach((key, slot) -> emptied.put(bucket, key, slot, Slot.EMPTY));
+}
+assertThat(emptied.build().weight()).isZero();
+}
+
+private static List<Bytes> indexed(Objects objects, Bytes bucket) {
+var keys = new ArrayList<Bytes>();
+objects.forEachIndexed(bucket, (key, _) -> keys.add(key));
+return keys;
+}
+
+@Test void aPlainStringMayStandThereOnce() {
         var builder = Objects.NONE.builder();
         var dot = new Dot(A, 2);
         var stamp = new Stamp(dot, dot, VectorClock.EMPTY, new HybridTime(1));

@@ -1,5 +1,10 @@
 package io.minidote.engine;
 
+import io.minidote.state.Digest;
+import io.minidote.codec.DraftCodec;
+import io.minidote.codec.SavedCodec;
+import io.minidote.membership.Release;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -62,4 +67,29 @@ class SlicedMergeTest extends TransferScenario {
                 .hasToString(Integer.toString(1_000 + slices.get()));
         assertConverged(cluster);
     }
+
+@Test
+void aReplicaWithoutDataWritesTheStateAsItArrives() {
+var cluster = Cluster.running("a", "b");
+cluster.releases.putAll(Map.of("a", Release.ANNOUNCED, "b", Release.ANNOUNCED));
+cluster.machines.values().forEach(Machine::restart);
+cluster.settle();
+for (var i = 0; i < 30; i++) { assign(cluster.machine("a"), i); }
+cluster.wipe("b", 77);
+cluster.introduce("a", "b");
+cluster.settle();
+
+var wanted = cluster.machine("b").wanted;
+var saved = wanted.stream().filter(Action.Adopt.class::isInstance).map(each -> ((Action.Adopt) each).saved()).findFirst().orElseThrow();
+var reader = new SavedCodec.Reader();
+reader.accept(DraftCodec.header(saved, 4_096).orElseThrow());
+reader.accept(Bytes.EMPTY);
+for (var action : wanted) {
+if (action instanceof Action.DraftCopy(var unit)) { reader.accept(unit); }
+}
+var read = reader.finish().view();
+assertThat(wanted).doesNotContain(new Action.DropDraft());
+assertThat(read.objects().count(BUCKET).keys()).isEqualTo(30);
+assertThat(Digest.of(read, read.stable())).isEqualTo(Digest.of(saved.view(), read.stable()));
+}
 }

@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -95,4 +96,35 @@ class PacingTest {
         turns(MILLI, MILLI, 0, UPDATES);
         assertNothingWaits();
     }
+
+private boolean isUrgent(PeerMessage message, int bytes, long afterMillis) {
+var mailbox = new Mailbox(100, 1 << 20);
+mailbox.offer(new Input.Received(new Envelope(PEER, 1, message)), bytes);
+return pacing.isUrgent(mailbox, now + afterMillis * MILLI);
+}
+
+@Test
+void steadyUpdatesOfDistantPeersShareTurns() {
+pacing.noteDistance(Duration.ofMillis(40));
+turns(MILLI, 0, 0, UPDATES);
+assertThat(isUrgent(UPDATES, 100, 4)).isFalse();
+assertThat(pacing.defersMessages(now)).isTrue();
+assertThat(isUrgent(UPDATES, 100, 5)).isTrue();
+assertThat(isUrgent(UPDATES, 10_000, 0)).isTrue();
+assertThat(isUrgent(new PeerMessage.AskForClock(1), 10, 0)).isTrue();
+assertThat(pacing.pauseNanos()).isZero();
+}
+
+@Test
+void updatesDoNotWaitIfTheyAreNearRareOrAwaited() {
+pacing.noteDistance(Duration.ofMillis(19));
+turns(MILLI / 10, 0, 0, UPDATES);
+assertThat(isUrgent(UPDATES, 100, 0)).isTrue();
+pacing.noteDistance(Duration.ofMillis(80));
+turns(10 * MILLI, 0, 0, UPDATES);
+assertThat(isUrgent(UPDATES, 100, 0)).isTrue();
+pacing.hurry(now + 200 * MILLI);
+turns(MILLI, 0, 0, UPDATES);
+assertThat(isUrgent(UPDATES, 100, 0)).isTrue();
+}
 }

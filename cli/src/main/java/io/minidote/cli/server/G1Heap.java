@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class G1Heap implements HeapRoom.Heap {
 
     private static final int MOST_COLLECTIONS = 16;
-    private static final int GARBAGE = 128 << 10;
+    private static final long LONGEST_REST_MILLIS = 200;
+private static final int GARBAGE = 128 << 10;
     private static final int MOST_ARRAYS = 1 << 15;
     private static final int LEAST_FREE_PERCENT = 4;
     private static final Duration ADJUST_EVERY = Duration.ofMillis(10);
@@ -150,17 +151,19 @@ options.setVMOption("G1PeriodicGCInterval", Long.toString(millis));
     /// G1 empties such regions only in the young collections that follow, and a calm node has few.
     /// So this makes garbage until they free no more.
     @Override
-    public void compact() {
+    public void compact(boolean isUrgent) throws InterruptedException {
         var arrays = 0;
         var lowest = Long.MAX_VALUE;
         var useless = 0;
         for (var i = 0; i < MOST_COLLECTIONS && useless < 2; i++) {
-            var canary = new WeakReference<>(new Object());
+            var paused = pausedMillis();
+var canary = new WeakReference<>(new Object());
             while (!canary.refersTo(null) && arrays++ < MOST_ARRAYS) {
                 garbage = new byte[GARBAGE];
             }
             useless = content() < lowest - (1 << 20) ? 0 : useless + 1;
             lowest = Math.min(lowest, content());
+if (!isUrgent) { Thread.sleep(Math.min(2 * (pausedMillis() - paused), LONGEST_REST_MILLIS)); }
         }
     }
 }

@@ -57,7 +57,9 @@ private static final long ACTIVE = 16 << 20;
         void mark(long least, long most) throws InterruptedException;
 
         /// Frees the regions that a marking has found partly empty.
-        void compact();
+        ///
+/// @param isUrgent whether the pauses may follow each other without rests
+void compact(boolean isUrgent) throws InterruptedException;
     }
 
     private final Heap heap;
@@ -121,7 +123,7 @@ void setLoading(boolean isLoading) { this.isLoading = isLoading; }
         var size = Math.min(heap.size(), ceiling);
         heap.mark(0, size);
         if (compacts) {
-            heap.compact();
+            heap.compact(true);
             live = heap.content();
             if (heap.size() > ceiling) {
                 heap.mark(0, size);
@@ -189,7 +191,7 @@ return (live + heap.outside()) / (generation.recent() >= ACTIVE ? 8 : 32);
         heap.mark(0, heap.content() + 2 * firstRoom);
         for (var round = 0; round < MOST_COMPACTIONS; round++) {
             var before = heap.size();
-            heap.compact();
+            heap.compact(false);
             live = heap.content();
             var room = aim(total, recent);
             heap.mark(live + room, live + room);

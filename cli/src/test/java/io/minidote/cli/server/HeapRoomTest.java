@@ -73,7 +73,7 @@ class HeapRoomTest {
         }
 
         @Override
-        public void compact() {
+        public void compact(boolean isUrgent) {
             garbage = 0;
         }
     }
@@ -166,7 +166,19 @@ class HeapRoomTest {
     }
 
     @Test
-    void calmNodeGetsRoomAtTheFirstLookOfALoad() throws InterruptedException {
+void aModestLoadOnMuchDataKeepsItsRoomWithoutMarkings() throws InterruptedException {
+heap.live = 600 * MIB;
+heap.size = 1_200 * MIB;
+look(100, 3 * MIB);
+var markings = heap.markings;
+for (var i = 0; i < 10; i++) {
+look(100, (1 + i % 4) * MIB);
+}
+assertThat(heap.size).isBetween(760 * MIB, 900 * MIB);
+assertThat(heap.markings).isEqualTo(markings);
+}
+
+@Test void calmNodeGetsRoomAtTheFirstLookOfALoad() throws InterruptedException {
         look(100, BUSY);
         look(2 * HeapRoom.LOOKS, CALM);
         assertThat(heap.size - heap.live).isLessThan(BUSY / 4);
@@ -182,7 +194,7 @@ class HeapRoomTest {
             look(1, BUSY);
             if (heap.markings > markings) {
                 look(3, BUSY);
-                heap.compact();
+                heap.compact(true);
             }
         }
 
