@@ -32,7 +32,7 @@ final class RehearseCommand implements Callable<Integer> {
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     /// The first use of a kind of command links its code, and other clients would wait for that.
-private static final String REQUESTS =
+    private static final String REQUESTS =
             """
             PING
             SET string value EX 100
@@ -76,16 +76,16 @@ private static final String REQUESTS =
             INFO
             """;
 
-@Override
+    @Override
     public Integer call() throws IOException, InterruptedException {
         var folder = Files.createTempDirectory("minidote-rehearsal-");
         try {
-for (var start = 0; start < 2; start++) { // the second one reads a snapshot
-try (var server = Server.open(configuration(folder))) {
-use(server.redis().getPort());
-}
-}
-} finally {
+            for (var start = 0; start < 2; start++) { // the second one reads a snapshot
+                try (var server = Server.open(configuration(folder))) {
+                    use(server.redis().getPort());
+                }
+            }
+        } finally {
             Folders.delete(folder);
         }
         return ExitCode.OK.number();
@@ -118,7 +118,9 @@ use(server.redis().getPort());
                 }
                 Thread.sleep(Duration.ofMillis(10));
             }
-            for (var request : REQUESTS.lines().toList()) { if (connection.call(List.of(request.split(" "))) instanceof Reply.Failure(var why)) {
+            for (var request : REQUESTS.lines().toList()) {
+                if (connection.call(List.of(request.split(" ")))
+                        instanceof Reply.Failure(var why)) {
                     throw new CommandFailed(
                             ExitCode.FAILED,
                             "the rehearsal was answered %s to %s".formatted(why, request));

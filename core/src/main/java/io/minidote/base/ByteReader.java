@@ -1,12 +1,12 @@
 package io.minidote.base;
 
-import java.util.Arrays;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.function.IntConsumer;
 
 /// Reads the values that [ByteWriter] has written, from bytes that may be damaged or hostile.
@@ -255,9 +255,9 @@ public class ByteReader {
         }
     }
 
-/// Whether the bytes from `from` up to `to` come again, `gap` bytes behind the position.
-public boolean repeats(int from, int to, int gap) {
-var at = position + gap;
-return to - from <= limit - at && Arrays.equals(array, from, to, array, at, at + to - from);
-}
+    /// Whether the bytes from `from` up to `to` come again, `gap` bytes behind the position.
+    public boolean repeats(int from, int to, int gap) {
+        var at = position + gap;
+        return to - from <= limit - at && Arrays.equals(array, from, to, array, at, at + to - from);
+    }
 }

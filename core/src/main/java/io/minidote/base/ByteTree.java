@@ -104,7 +104,7 @@ public final class ByteTree implements Weighed {
         var entry = new TreeEntry(emptyLeaf(), 0);
         for (var i = 0; i < size; i++) {
             sorted.expect(i);
-entry.leaf = sorted.leaf(i);
+            entry.leaf = sorted.leaf(i);
             entry.index = sorted.index(i);
             action.accept(entry);
         }

@@ -128,10 +128,10 @@ public class ByteWriter {
     }
 
     public void copyTo(byte[] target, int offset) {
-System.arraycopy(large.isEmpty() ? buffer : toArray(), 0, target, offset, length());
-}
+        System.arraycopy(large.isEmpty() ? buffer : toArray(), 0, target, offset, length());
+    }
 
-public Bytes toBytes() {
+    public Bytes toBytes() {
         return Bytes.owning(toArray());
     }
 

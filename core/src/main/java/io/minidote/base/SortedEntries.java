@@ -16,11 +16,11 @@ final class SortedEntries {
     private static final int DEEPEST = 256;
 
     /// Fewer entries fit into the processor's cache.
-private static final int MANY = 8_192;
+    private static final int MANY = 8_192;
 
-private static final int TOGETHER = 64;
+    private static final int TOGETHER = 64;
 
-/// Whether the key is order, name and arrival. Otherwise it is name and value.
+    /// Whether the key is order, name and arrival. Otherwise it is name and value.
     private final boolean isByOrder;
 
     /// The leaf of each entry and its index there, in the order of arrival.
@@ -33,11 +33,11 @@ private static final int TOGETHER = 64;
 
     private final int bits;
     private int size;
-private int loadedFrom = -TOGETHER;
+    private int loadedFrom = -TOGETHER;
 
-/// Never used: without it the compiler would remove the loads in [#expect].
-@SuppressWarnings("UnusedVariable")
-private int loaded;
+    /// Never used: without it the compiler would remove the loads in [#expect].
+    @SuppressWarnings("UnusedVariable")
+    private int loaded;
 
     SortedEntries(int capacity, boolean isByOrder) {
         this.isByOrder = isByOrder;
@@ -69,26 +69,36 @@ private int loaded;
     }
 
     /// Announces that the entries from this rank on are read next. They lie all over the memory, so
-/// the processor loads many of them at the same time.
-void expect(int rank) {
-if (size < MANY || rank >= loadedFrom && rank < loadedFrom + TOGETHER) { return; }
-loadedFrom = rank;
-var to = Math.min(size, rank + TOGETHER);
-var sum = 0;
-for (var i = rank; i < to; i++) { sum += leaf(i).length + index(i); }
-for (var i = rank; i < to; i++) { sum += TreeLeaf.start(leaf(i), index(i)); }
-for (var i = rank; i < to; i++) { sum += leaf(i)[TreeLeaf.start(leaf(i), index(i))]; }
-loaded = sum;
-}
+    /// the processor loads many of them at the same time.
+    void expect(int rank) {
+        if (size < MANY || rank >= loadedFrom && rank < loadedFrom + TOGETHER) {
+            return;
+        }
+        loadedFrom = rank;
+        var to = Math.min(size, rank + TOGETHER);
+        var sum = 0;
+        for (var i = rank; i < to; i++) {
+            sum += leaf(i).length + index(i);
+        }
+        for (var i = rank; i < to; i++) {
+            sum += TreeLeaf.start(leaf(i), index(i));
+        }
+        for (var i = rank; i < to; i++) {
+            sum += leaf(i)[TreeLeaf.start(leaf(i), index(i))];
+        }
+        loaded = sum;
+    }
 
-void sort() {
+    void sort() {
         sort(0, size, isByOrder ? -Long.BYTES : 0);
     }
 
     /// @param depth the bytes of the names in which these entries agree; negative within the order
     private void sort(int from, int to, int depth) {
-        if (to - from > 1) { expect(from); }
-if (to - from <= FEW) {
+        if (to - from > 1) {
+            expect(from);
+        }
+        if (to - from <= FEW) {
             insert(from, to);
             return;
         }
@@ -104,8 +114,10 @@ if (to - from <= FEW) {
         var first = word(from, depth);
         var differing = 0L;
         for (var i = from + 1; i < to; i++) {
-            if (to - from < size) { expect(i); }
-differing |= word(i, depth) ^ first;
+            if (to - from < size) {
+                expect(i);
+            }
+            differing |= word(i, depth) ^ first;
         }
         var common = Long.numberOfLeadingZeros(differing);
         if (differing == 0) {

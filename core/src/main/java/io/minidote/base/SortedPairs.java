@@ -15,9 +15,9 @@ public final class SortedPairs {
     private static final int TOGETHER = 32;
 
     /// At most 2 to this power of pairs wait to be added.
-private static final int COMING_BITS = 19;
+    private static final int COMING_BITS = 19;
 
-private static final Node[] LEAF = {};
+    private static final Node[] LEAF = {};
 
     @FunctionalInterface
     public interface Visitor {
@@ -133,11 +133,11 @@ private static final Node[] LEAF = {};
     private final Map<Pair, Integer> repeated = new HashMap<>(); // never iterated
 
     /// The pairs of [#addSoon].
-private long[] coming = {};
+    private long[] coming = {};
 
-private int comingCount;
+    private int comingCount;
 
-/// The pairs of [#removeSoon].
+    /// The pairs of [#removeSoon].
     private final long[] leaving = new long[2 * TOGETHER];
 
     private int leavingCount;
@@ -154,7 +154,7 @@ private int comingCount;
     public void clear() {
         root = new Node(new long[0], LEAF);
         repeated.clear();
-comingCount = 0;
+        comingCount = 0;
         leavingCount = 0;
     }
 
@@ -179,40 +179,40 @@ comingCount = 0;
         }
     }
 
-    /// Adds a pair, at the latest before the next query. Many pairs are added faster in their order,
-/// because each finds the nodes of the one before it in the processor's cache.
-public void addSoon(long first, long second) {
-if (2 * comingCount == coming.length) {
-coming = Arrays.copyOf(coming, Math.max(2 * TOGETHER, 2 * coming.length));
-}
-coming[2 * comingCount] = first;
-coming[2 * comingCount + 1] = second;
-if (++comingCount == 1 << COMING_BITS) {
-addComing();
-}
-}
+    /// Adds a pair, at the latest before the next query. Many pairs are added faster in their
+    /// order, because each finds the nodes of the one before it in the processor's cache.
+    public void addSoon(long first, long second) {
+        if (2 * comingCount == coming.length) {
+            coming = Arrays.copyOf(coming, Math.max(2 * TOGETHER, 2 * coming.length));
+        }
+        coming[2 * comingCount] = first;
+        coming[2 * comingCount + 1] = second;
+        if (++comingCount == 1 << COMING_BITS) {
+            addComing();
+        }
+    }
 
-/// Adds the pairs of [#addSoon] now.
-public void settle() {
-if (coming.length > 0) {
-addComing();
-coming = new long[0];
-}
-}
+    /// Adds the pairs of [#addSoon] now.
+    public void settle() {
+        if (coming.length > 0) {
+            addComing();
+            coming = new long[0];
+        }
+    }
 
-/// Sorts by the lower bits of the first numbers. A wrong order only costs time.
-private void addComing() {
-var order = new long[comingCount];
-Arrays.setAll(order, i -> coming[2 * i] << COMING_BITS | i);
-Arrays.sort(order);
-for (var each : order) {
-var index = (int) each & (1 << COMING_BITS) - 1;
-add(coming[2 * index], coming[2 * index + 1]);
-}
-comingCount = 0;
-}
+    /// Sorts by the lower bits of the first numbers. A wrong order only costs time.
+    private void addComing() {
+        var order = new long[comingCount];
+        Arrays.setAll(order, i -> coming[2 * i] << COMING_BITS | i);
+        Arrays.sort(order);
+        for (var each : order) {
+            var index = (int) each & (1 << COMING_BITS) - 1;
+            add(coming[2 * index], coming[2 * index + 1]);
+        }
+        comingCount = 0;
+    }
 
-/// Removes one occurrence of a pair, and returns whether there was one.
+    /// Removes one occurrence of a pair, and returns whether there was one.
     public boolean remove(long first, long second) {
         removeLeaving();
         if (isRepeated(first, second)) {
@@ -244,7 +244,7 @@ comingCount = 0;
     /// processor waits once for each level.
     private void removeLeaving() {
         settle();
-var count = leavingCount;
+        var count = leavingCount;
         if (count == 0) {
             return;
         }

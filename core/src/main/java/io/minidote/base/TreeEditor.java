@@ -71,7 +71,13 @@ public final class TreeEditor {
             collected = new Collected();
         }
         var value = change.value == null ? Bytes.EMPTY : change.value;
-        collected.packer.add(TreeLeaf.of(tree.isWide, change.order, change.name, value), 0, 1);
+        var leaf = TreeLeaf.of(tree.isWide, change.order, change.name, value);
+        if (leaf.length > TreeLeaf.LONGEST / 2) { // the tree takes it without a further copy
+            collected.packer.flush();
+            collected.pages.add(leaf);
+        } else {
+            collected.packer.add(leaf, 0, 1);
+        }
         collected.removals.set(collected.size++, change.value == null);
     }
 
@@ -235,7 +241,7 @@ public final class TreeEditor {
             var done = 0;
             for (; next < end; next++) {
                 changes.expect(next);
-var page = changes.leaf(next);
+                var page = changes.leaf(next);
                 var index = changes.index(next);
                 if (next + 1 < end && compare(page, index, next + 1) == 0) {
                     continue;

@@ -1,7 +1,5 @@
 package io.minidote.codec;
 
-import io.minidote.clock.ReplicaNumbers;
-import java.util.function.Supplier;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
@@ -11,10 +9,10 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.StringValue;
 import io.minidote.membership.Membership;
 import io.minidote.state.Bucket;
 import io.minidote.state.Objects;
@@ -33,11 +31,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NoSuchElementException;
-import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Encodes a replica's saved state as chunks: one with the general data, then the answers to
 /// requests, then the objects.
@@ -76,11 +74,11 @@ public final class SavedCodec {
     }
 
     /// Whether a state with this first chunk is no [draft][DraftCodec].
-public static boolean isPlainHeader(Bytes chunk) {
-return chunk.length() > 0 && chunk.at(0) == VERSION;
-}
+    public static boolean isPlainHeader(Bytes chunk) {
+        return chunk.length() > 0 && chunk.at(0) == VERSION;
+    }
 
-static Bytes writeHeader(SavedState saved, int version) {
+    static Bytes writeHeader(SavedState saved, int version) {
         var out = new CausalWriter();
         out.writeByte(version);
         out.writeVarint(saved.appends());
@@ -183,7 +181,7 @@ static Bytes writeHeader(SavedState saved, int version) {
 
         private Chunks(SavedState saved, int chunkBytes) {
             this.chunkBytes = chunkBytes;
-out = new CausalWriter(chunkBytes + (chunkBytes >> 2));
+            out = new CausalWriter(chunkBytes + (chunkBytes >> 2));
             answers = saved.view().answers();
             objects = saved.view().objects();
             all = answers.size() + objects.buckets().stream().mapToLong(objects::size).sum();
@@ -221,8 +219,8 @@ out = new CausalWriter(chunkBytes + (chunkBytes >> 2));
                 throw new NoSuchElementException("no chunk is left");
             }
             out.truncate(0, 0);
-var end = out.total() + chunkBytes;
-while (out.total() < end && hasNext()) {
+            var end = out.total() + chunkBytes;
+            while (out.total() < end && hasNext()) {
                 if (hasAnswers()) {
                     writeAnswer(answers.byTime().at((int) written), answers, out);
                     written++;
@@ -307,6 +305,7 @@ while (out.total() < end && hasNext()) {
         private Membership membership = Membership.NONE;
         private final TreeMap<ReplicaId, Head> heads = new TreeMap<>();
         private NavigableMap<ReplicaId, Chain> chains = new TreeMap<>();
+        private long sharedWeight;
         private int answersLeft;
         private RememberedReplies answers = RememberedReplies.NONE;
         private final ObjectsBuilder objects;
@@ -345,9 +344,9 @@ while (out.total() < end && hasNext()) {
                 return Decoded.of(reader, this::readHeader);
             }
             if (isAtObjects()) {
-return accept(decoderOf(chunk).get());
-}
-replaces &= chunk.length() > 0;
+                return accept(decoderOf(chunk).get());
+            }
+            replaces &= chunk.length() > 0;
             return Decoded.of(
                     reader,
                     in -> {
@@ -371,6 +370,11 @@ replaces &= chunk.length() > 0;
         /// The weight of the decoded part.
         public long weight() {
             return answers.weight() + objects.weight();
+        }
+
+        /// The part of it in [Known] objects.
+        long sharedWeight() {
+            return sharedWeight;
         }
 
         public SavedState finish() {
@@ -427,21 +431,22 @@ replaces &= chunk.length() > 0;
         }
 
         /// The task that checks the objects of a chunk. This is most of the work of reading a
-/// state. Chunks are independent, so any thread can do it.
-public Supplier<Decoded<List<SavedObjects>>> decoderOf(Bytes chunk) {
-var numbers = objects.numbers();
-return () -> Decoded.of(new CausalReader(chunk), in -> readObjects(in, numbers));
-}
+        /// state. Chunks are independent, so any thread can do it.
+        public Supplier<Decoded<List<SavedObjects>>> decoderOf(Bytes chunk) {
+            var numbers = objects.numbers();
+            return () -> Decoded.of(new CausalReader(chunk), in -> readObjects(in, numbers));
+        }
 
-/// Takes the result of the next chunk's [decoder][#decoderOf].
-public Decoded<Integer> accept(Decoded<List<SavedObjects>> chunk) {
-return switch (chunk) {
-case Decoded.Value<List<SavedObjects>>(var saved) -> accept(saved);
-case Decoded.Malformed<List<SavedObjects>>(var at, var expected, var found) -> new Decoded.Malformed<>(at, expected, found);
-};
-}
+        /// Takes the result of the next chunk's [decoder][#decoderOf].
+        public Decoded<Integer> accept(Decoded<List<SavedObjects>> chunk) {
+            return switch (chunk) {
+                case Decoded.Value<List<SavedObjects>>(var saved) -> accept(saved);
+                case Decoded.Malformed<List<SavedObjects>>(var at, var expected, var found) ->
+                        new Decoded.Malformed<>(at, expected, found);
+            };
+        }
 
-/// Adds the objects of the next chunk.
+        /// Adds the objects of the next chunk.
         public Decoded<Integer> accept(List<SavedObjects> chunk) {
             Invariant.check(isAtObjects(), "%s answers come first", answersLeft);
             var count = 0;
@@ -490,18 +495,20 @@ case Decoded.Malformed<List<SavedObjects>>(var at, var expected, var found) -> n
                 return false;
             }
             var same = known.get(key);
-            objects.put(key, object.state().equals(same) ? same : object.state());
+            var isShared = object.state().equals(same);
+            sharedWeight += isShared ? same.weight() : 0;
+            objects.put(key, isShared ? same : object.state());
             return true;
         }
     }
 
     private static List<SavedObjects> readObjects(CausalReader in, ReplicaNumbers numbers) {
-var all = new ArrayList<SavedObjects>();
+        var all = new ArrayList<SavedObjects>();
         var latest = new SavedObjects(Bytes.EMPTY, numbers, 0);
         while (in.remaining() > 0) {
             var type = FrameCodec.readType(in);
             var bucketFrom = in.position();
-var bucket = in.readBytes(latest.bucket());
+            var bucket = in.readBytes(latest.bucket());
             if (all.isEmpty() || bucket != latest.bucket()) {
                 // A large bucket fills whole chunks, and its records are a quarter longer.
                 var capacity = all.isEmpty() ? Math.min(in.remaining(), CHUNK_BYTES) / 4 * 5 : 0;

@@ -1,6 +1,5 @@
 package io.minidote.codec;
 
-import java.util.function.ObjIntConsumer;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
@@ -13,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.ObjIntConsumer;
 
 /// A saved state as the chunks of a transfer. They are read in order, and again after a loss.
 ///
@@ -115,7 +115,7 @@ public final class StateChunks {
         private final SavedCodec.Reader state;
         private final List<Bytes> unit = new ArrayList<>();
         private long unitBytes;
-private int units;
+        private int units;
         private boolean ended;
 
         /// @param known its objects are used in place of equal decoded ones, so that two similar
@@ -127,11 +127,11 @@ private int units;
 
         /// Decodes the next chunk. The value is the number of objects that it completes.
         public Decoded<Integer> accept(StateChunk chunk) {
-return accept(chunk, (_, _) -> {});
-}
+            return accept(chunk, (_, _) -> {});
+        }
 
-/// @param completed receives the unit that the chunk ends, and its number; 0 is the header
-public Decoded<Integer> accept(StateChunk chunk, ObjIntConsumer<Bytes> completed) {
+        /// @param completed receives the unit that the chunk ends, and its number; 0 is the header
+        public Decoded<Integer> accept(StateChunk chunk, ObjIntConsumer<Bytes> completed) {
             Invariant.check(!ended, "a chunk follows the last one");
             unit.add(chunk.bytes());
             unitBytes += chunk.bytes().weight();
@@ -143,12 +143,18 @@ public Decoded<Integer> accept(StateChunk chunk, ObjIntConsumer<Bytes> completed
             unit.clear();
             unitBytes = 0;
             completed.accept(whole, units++);
-return state.accept(whole);
+            return state.accept(whole);
         }
 
         /// The memory of the decoded unit. It grows with every chunk.
         public long weight() {
             return state.weight() + unitBytes;
+        }
+
+        /// The memory beside the known objects when the current unit is decoded. A collection is
+        /// then there three times: as bytes, as unsorted entries, and as a tree.
+        public long neededWeight() {
+            return state.weight() - state.sharedWeight() + 3 * unitBytes;
         }
 
         /// The state, once its last chunk has been accepted.

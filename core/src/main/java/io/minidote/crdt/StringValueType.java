@@ -357,15 +357,15 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
         if (in.skip(1)) {
             var replica = in.readReplica();
             var from = in.position();
-in.readVarint(); // counter
-in.readVarint(); // time
-var length = (int) in.readVarint();
-in.returnTo(in.position() + length);
-if (skipsNothings(in)) {
-out.writeVarint(1);
-out.writeReplica(replica);
-out.writeRaw(in.all(), from, in.position());
-return;
+            in.readVarint(); // counter
+            in.readVarint(); // time
+            var length = (int) in.readVarint();
+            in.returnTo(in.position() + length);
+            if (skipsNothings(in)) {
+                out.writeVarint(1);
+                out.writeReplica(replica);
+                out.writeRaw(in.all(), from, in.position());
+                return;
             }
         }
         in.returnTo(start);

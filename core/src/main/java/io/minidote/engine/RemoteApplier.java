@@ -269,7 +269,7 @@ final class RemoteApplier {
     }
 
     void state(ReplicaId from, PeerMessage.State chunk) {
-context.stateFetcher.copy().want(context.delivered().isEmpty());
+        context.stateFetcher.copy().want(context.delivered().isEmpty());
         context.stateFetcher
                 .received(from, chunk, context.steadyTime)
                 .ifPresent(theirs -> beginMerge(from, theirs));
@@ -320,13 +320,13 @@ context.stateFetcher.copy().want(context.delivered().isEmpty());
             return;
         }
         if (isFirst && !context.isReadable()) {
-current.merge.all(context.delivered());
-adopt(current, false);
-return;
-}
-context.stateFetcher.copy().drop();
-var budget = MESSAGES_IN_SLICE * context.settings.limits().messageBytes();
-var objects = new ArrayList<Objects.Entry<?, ?, ?>>();
+            current.merge.all(context.delivered());
+            adopt(current, false);
+            return;
+        }
+        context.stateFetcher.copy().drop();
+        var budget = MESSAGES_IN_SLICE * context.settings.limits().messageBytes();
+        var objects = new ArrayList<Objects.Entry<?, ?, ?>>();
         var isComplete =
                 current.merge.slice(
                         context.delivered(), budget, current.drafts ? objects::add : _ -> {});
@@ -376,12 +376,13 @@ var objects = new ArrayList<Objects.Entry<?, ?, ?>>();
         context.blockedUpdates.merged();
         context.outbox.countMerge();
         context.changed = true;
-        if (context.state.level() >= DraftCodec.LEVEL && context.state.answers().size() == view.answers().size()) {
-context.stateFetcher.copy().keep();
-} else {
-context.stateFetcher.copy().drop();
-}
-context.outbox.emit(new Action.Adopt(context.saved()));
+        if (context.state.level() >= DraftCodec.LEVEL
+                && context.state.answers().size() == view.answers().size()) {
+            context.stateFetcher.copy().keep();
+        } else {
+            context.stateFetcher.copy().drop();
+        }
+        context.outbox.emit(new Action.Adopt(context.saved()));
         context.note("took over the state of " + donor);
         context.broadcast.resume(this::deliver);
         evictor.merged(current.merge.fragments());

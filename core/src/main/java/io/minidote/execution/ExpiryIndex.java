@@ -73,16 +73,16 @@ public final class ExpiryIndex {
     }
 
     /// Adds a key of a saved state.
-void enter(Location location, Slot slot) {
-var time = ofKey(slot);
-if (time > LEFT_OVER && !slot.fieldsLive()) {
-keys.enter(location, time);
-} else {
-changed(location, Slot.EMPTY, slot);
-}
-}
+    void enter(Location location, Slot slot) {
+        var time = ofKey(slot);
+        if (time > LEFT_OVER && !slot.fieldsLive()) {
+            keys.enter(location, time);
+        } else {
+            changed(location, Slot.EMPTY, slot);
+        }
+    }
 
-/// Updates the index after the change of a key.
+    /// Updates the index after the change of a key.
     void changed(Location location, Slot before, Slot after) {
         var from = ofKey(before);
         var to = ofKey(after);

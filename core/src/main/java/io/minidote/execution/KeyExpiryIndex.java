@@ -91,21 +91,23 @@ public final class KeyExpiryIndex {
     }
 
     /// Adds one of many keys of a saved state.
-void enter(Location location, long time) {
-var bucket = bucketOf(location);
-bucket.entries++;
-entries.addSoon(time, address(bucket, location));
-}
+    void enter(Location location, long time) {
+        var bucket = bucketOf(location);
+        bucket.entries++;
+        entries.addSoon(time, address(bucket, location));
+    }
 
-/// Does the work that [#enter] has left to the next query.
-void settle() { entries.settle(); }
+    /// Does the work that [#enter] has left to the next query.
+    void settle() {
+        entries.settle();
+    }
 
-private Numbered bucketOf(Location location) {
-var bucket = buckets.get(location.bucket());
-return bucket == null ? add(location.bucket()) : bucket;
-}
+    private Numbered bucketOf(Location location) {
+        var bucket = buckets.get(location.bucket());
+        return bucket == null ? add(location.bucket()) : bucket;
+    }
 
-private Numbered add(Bytes name) {
+    private Numbered add(Bytes name) {
         var number = PersistentMap.place(name);
         while (names.putIfAbsent(number, name) != null) {
             number = number + 1 & 0xFFFF_FFFFL;
@@ -230,8 +232,8 @@ private Numbered add(Bytes name) {
     /// The same for the keys of [#upTo], without those that are only [left over][Leftovers].
     public void forEachUpTo(long millis, int most, BiConsumer<Location, Slot> action) {
         if (entries.ceiling(0) <= millis) {
-new Search(millis, most, _ -> true, action).run(entries, 0);
-}
+            new Search(millis, most, _ -> true, action).run(entries, 0);
+        }
     }
 
     /// Reads the records of entries, several at a time. Keys that share a place are found together,

@@ -88,7 +88,8 @@ final class KeyMerge {
         if (here.equals(there)) {
             return merged;
         }
-        var after = theirs.covers(mine) ? there : here.merge(mine, there, theirs);
+        // The result shares the unchanged parts of the other object, which is mostly the newer one.
+        var after = theirs.covers(mine) ? there : there.merge(theirs, here, mine);
         losing.ifPresent(writes -> writes.merged(key, here, after));
         return after.equals(there) ? merged : merged.with(key.type(), after);
     }

@@ -78,8 +78,8 @@ public final class StateMerge {
     private Consumer<Objects.Entry<?, ?, ?>> out = _ -> {};
     private long work;
 
-/// Whether the result is the other state, and only lacks its indexes.
-private boolean isCopy;
+    /// Whether the result is the other state, and only lacks its indexes.
+    private boolean isCopy;
 
     /// Begins a merge, which must end by [#finish] or [#abandon].
     ///
@@ -127,18 +127,18 @@ private boolean isCopy;
         }
         owed = 0;
         here = Objects.NONE;
-result.expiryIndex().keys().settle();
+        result.expiryIndex().keys().settle();
         var _ = result.objects(); // a growing bucket becomes a table while that is cheap
         return round.isEmpty();
     }
 
     /// Merges all keys, in place of all slices. [#finish] must come before the next update.
-public void all(VectorClock mine) {
-isCopy = mine.isEmpty() && fragments == null;
-var _ = slice(mine, Long.MAX_VALUE, _ -> {});
-}
+    public void all(VectorClock mine) {
+        isCopy = mine.isEmpty() && fragments == null;
+        var _ = slice(mine, Long.MAX_VALUE, _ -> {});
+    }
 
-private void advance(long budget) {
+    private void advance(long budget) {
         while (!round.isEmpty() && (work < budget || owed > 0)) {
             if (!round.element().advance()) {
                 round.remove();
@@ -153,11 +153,17 @@ private void advance(long budget) {
         changedCount = 0;
     }
 
-    private Task walkTheirs(Bytes bucket) { var place = new long[] {PersistentMap.START}; return () -> {
-if (isCopy) {
-theirs.objects().forEachIndexed(bucket, (key, there) -> result.enter(new Location(bucket, key), there, counted));
-return false;
-}
+    private Task walkTheirs(Bytes bucket) {
+        var place = new long[] {PersistentMap.START};
+        return () -> {
+            if (isCopy) {
+                theirs.objects()
+                        .forEachIndexed(
+                                bucket,
+                                (key, there) ->
+                                        result.enter(new Location(bucket, key), there, counted));
+                return false;
+            }
             place[0] =
                     theirs.objects()
                             .keys(bucket)

@@ -73,10 +73,11 @@ public sealed interface Action {
     record Draft(long slice, List<Objects.Entry<?, ?, ?>> objects) implements Action {}
 
     /// Writes the next unit of a peer's state ahead of an [Adopt], without its header. The units
-/// since the last [Adopt] or [DropDraft] have all its answers and objects, and replace [Draft]s.
-record DraftCopy(Bytes unit) implements Action {}
+    /// since the last [Adopt] or [DropDraft] have all its answers and objects, and replace
+    /// [Draft]s.
+    record DraftCopy(Bytes unit) implements Action {}
 
-/// Discards the content of all [Draft]s and [DraftCopy]s so far.
+    /// Discards the content of all [Draft]s and [DraftCopy]s so far.
     record DropDraft() implements Action {}
 
     /// Logs a message for the operator.

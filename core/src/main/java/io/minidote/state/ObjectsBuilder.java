@@ -1,13 +1,12 @@
 package io.minidote.state;
 
-import io.minidote.clock.ReplicaNumbers;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Upgrade;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;
@@ -157,27 +156,29 @@ public final class ObjectsBuilder implements Weighed {
         weight -= weight(name, before, keys);
         var left = new ArrayList<Objects.Entry<?, ?, ?>>();
         var records = saved.records();
-count(KeyCount.NONE, saved.count());
-var indexWeight = new long[] {saved.indexWeight()};
-keys.load(records, record -> {
-var slot = FORM.read(records.value(record));
-count(slot.count(HybridTime.ZERO), KeyCount.NONE);
-indexWeight[0] -= slot.indexWeight();
-slot.forEach(name, records.key(record), left::add);
-});
-weight += weight(name, keys.size(), keys);
-weight += latest.orElseThrow().isWeighed() ? indexWeight[0] : 0;
-return left;
-}
+        count(KeyCount.NONE, saved.count());
+        var indexWeight = new long[] {saved.indexWeight()};
+        keys.load(
+                records,
+                record -> {
+                    var slot = FORM.read(records.value(record));
+                    count(slot.count(HybridTime.ZERO), KeyCount.NONE);
+                    indexWeight[0] -= slot.indexWeight();
+                    slot.forEach(name, records.key(record), left::add);
+                });
+        weight += weight(name, keys.size(), keys);
+        weight += latest.orElseThrow().isWeighed() ? indexWeight[0] : 0;
+        return left;
+    }
 
-/// A copy of the [numbers][KeyMap.Editor#numbers] of the bucket that was used last.
-public ReplicaNumbers numbers() {
-var copy = new ReplicaNumbers();
-latest.ifPresent(bucket -> copy.extendTo(bucket.keys().numbers()));
-return copy;
-}
+    /// A copy of the [numbers][KeyMap.Editor#numbers] of the bucket that was used last.
+    public ReplicaNumbers numbers() {
+        var copy = new ReplicaNumbers();
+        latest.ifPresent(bucket -> copy.extendTo(bucket.keys().numbers()));
+        return copy;
+    }
 
-/// Announces keys of a saved state, which has one bucket after the other. A large bucket
+    /// Announces keys of a saved state, which has one bucket after the other. A large bucket
     /// becomes a table early, and stays one without views until the next bucket begins.
     ///
     /// @param more the number of keys that the bucket is about to get

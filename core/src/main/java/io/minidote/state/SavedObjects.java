@@ -1,6 +1,5 @@
 package io.minidote.state;
 
-import io.minidote.crdt.DataTypes;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -8,9 +7,10 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
+import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.store.RecordBatch;
-import io.minidote.crdt.Key;
 import java.util.ArrayList;
 import java.util.List;
 

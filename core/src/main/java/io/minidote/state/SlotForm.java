@@ -1,13 +1,11 @@
 package io.minidote.state;
 
-import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.StringValue;
-import io.minidote.crdt.dots.Stamp;
 import io.minidote.store.Form;
 import java.util.Arrays;
 
@@ -38,12 +36,13 @@ final class SlotForm implements Form<Slot> {
     }
 
     /// Writes a slot with the plain string that follows in a saved state.
-static void copyPlainString(CausalReader in, CausalWriter out) {
-out.writeVarint(STRING);
-StringValue.TYPE.copyState(in, out);
-}
+    static void copyPlainString(CausalReader in, CausalWriter out) {
+        out.writeVarint(STRING);
+        StringValue.TYPE.copyState(in, out);
+    }
 
-@Override public boolean write(Slot slot, CausalWriter out) {
+    @Override
+    public boolean write(Slot slot, CausalWriter out) {
         for (var i = 0; i < slot.size(); i++) {
             if (!write(slot.type(i), slot.state(i), out)) {
                 return false;

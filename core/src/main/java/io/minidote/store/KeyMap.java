@@ -1,11 +1,11 @@
 package io.minidote.store;
 
-import io.minidote.clock.ReplicaNumbers;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.ReplicaNumbers;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
@@ -183,9 +183,11 @@ public interface KeyMap<V extends Weighed> extends Weighed {
         }
 
         /// The numbers that records have for replicas. A batch with these is loaded fastest.
-default ReplicaNumbers numbers() { return ReplicaNumbers.NONE; }
+        default ReplicaNumbers numbers() {
+            return ReplicaNumbers.NONE;
+        }
 
-/// The writer for the next [#write].
+        /// The writer for the next [#write].
         default CausalWriter value() {
             throw new IllegalStateException("only a table has marks");
         }

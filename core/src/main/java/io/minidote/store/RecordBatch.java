@@ -2,7 +2,6 @@ package io.minidote.store;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import io.minidote.base.PersistentMap;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.ReplicaNumbers;
 import java.util.Arrays;
@@ -30,7 +29,7 @@ public final class RecordBatch {
 
     private final ReplicaNumbers numbers;
     private final int capacity;
-private byte[] bytes = {};
+    private byte[] bytes = {};
     private int length;
     private int[] facts = new int[16 * FACTS];
     private int size;
@@ -49,20 +48,20 @@ private byte[] bytes = {};
     }
 
     /// Adds a record that it [#takes].
-///
-/// @param mark see [Form#mark]
-public void add(Bytes key, ByteWriter value, int mark) {
-var keyLength = key.length();
-var valueLength = value.length();
-var end = length + Blocks.bytes(Records.kind(keyLength, valueLength));
+    ///
+    /// @param mark see [Form#mark]
+    public void add(Bytes key, ByteWriter value, int mark) {
+        var keyLength = key.length();
+        var valueLength = value.length();
+        var end = length + Blocks.bytes(Records.kind(keyLength, valueLength));
         if (end > bytes.length || (size + 1) * FACTS > facts.length) {
             grow(end);
         }
         var at = length + Records.HEADER;
         Records.writeHeader(bytes, length, VERSION, mark, keyLength, valueLength);
         key.copyTo(bytes, at);
-value.copyTo(bytes, at + keyLength);
-var own = size++ * FACTS;
+        value.copyTo(bytes, at + keyLength);
+        var own = size++ * FACTS;
         facts[own + PLACE] = Places.place(key);
         facts[own + START] = length;
         facts[own + KEY_LENGTH] = keyLength;

@@ -264,9 +264,13 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         return form == Records.BYTES && records.hasKey(header, key) ? header.mark() : 0;
     }
 
-    @Override public ReplicaNumbers numbers() { return replicas; }
+    @Override
+    public ReplicaNumbers numbers() {
+        return replicas;
+    }
 
-@Override public CausalWriter value() {
+    @Override
+    public CausalWriter value() {
         return value;
     }
 
@@ -285,9 +289,11 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         if (!hasViews && replicas.extendTo(batch.numbers())) {
             var loader = new TableLoader(records.blocks, places, batch, left);
             loader.load();
-for (var i = 0; i < batch.size(); i++) {
-if (batch.mark(i) == 0) { reader.noteUnmarked(batch.place(i)); }
-}
+            for (var i = 0; i < batch.size(); i++) {
+                if (batch.mark(i) == 0) {
+                    reader.noteUnmarked(batch.place(i));
+                }
+            }
             size += loader.count();
             changes += loader.count();
             recordWeight += loader.bytes() + (long) SLOT * loader.count();

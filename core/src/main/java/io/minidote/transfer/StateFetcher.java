@@ -80,7 +80,7 @@ public final class StateFetcher {
     private final SavedCodec.Known known;
     private final Layout layout;
     private final TransferOutput out;
-private final StateCopy copy;
+    private final StateCopy copy;
     private Optional<Transfer> current = Optional.empty();
 
     /// The reason why the last state did not fit.
@@ -114,10 +114,12 @@ private final StateCopy copy;
         this.known = known;
         this.layout = layout;
         this.out = out;
-copy = new StateCopy(out);
-}
+        copy = new StateCopy(out);
+    }
 
-public StateCopy copy() { return copy; }
+    public StateCopy copy() {
+        return copy;
+    }
 
     /// The transfer in progress.
     public Optional<Status.Transfer> transfer() {
@@ -234,7 +236,8 @@ public StateCopy copy() { return copy; }
         while (transfer.ahead.containsKey(transfer.next)) {
             var chunk = transfer.ahead.pollFirstEntry().getValue();
             bytes += chunk.bytes().length();
-            if (transfer.reader.accept(chunk, copy::add) instanceof Decoded.Malformed<Integer> malformed) {
+            if (transfer.reader.accept(chunk, copy::add)
+                    instanceof Decoded.Malformed<Integer> malformed) {
                 out.hold(
                         new Action.Note(
                                 "the state of %s makes no sense and is not taken: chunk %d, %s"
@@ -243,7 +246,18 @@ public StateCopy copy() { return copy; }
                 return Optional.empty();
             }
             if (!fits(transfer.reader.weight())) {
-                giveUp(transfer, now);
+                var why =
+                        "it weighs more than memory.max and memory.reserve here (%d + %d bytes)"
+                                .formatted(memory.max(), memory.reserve());
+                giveUp(transfer, why, "raise memory.max", now);
+                return Optional.empty();
+            }
+            if (!fitsBesideData(transfer.reader.neededWeight())) {
+                giveUp(
+                        transfer,
+                        "the heap has no room for it beside the data of this node",
+                        "run minidote rebuild here, or add memory",
+                        now);
                 return Optional.empty();
             }
             transfer.next++;
@@ -276,18 +290,22 @@ public StateCopy copy() { return copy; }
         return memory.fits(weight) || weight <= weightHere.getAsLong();
     }
 
-    private void giveUp(Transfer transfer, Instant now) {
-        var why =
-                "the state of %s does not fit: it weighs more than memory.max and memory.reserve here (%d + %d bytes)"
-                        .formatted(transfer.donor, memory.max(), memory.reserve());
-        out.hold(new Action.Note(why + "; raise memory.max"));
+    private boolean fitsBesideData(long weight) {
+        var here = weightHere.getAsLong();
+        return here == 0 || layout.chunks().fits(here + weight);
+    }
+
+    private void giveUp(Transfer transfer, String reason, String remedy, Instant now) {
+        var why = "the state of %s does not fit: %s".formatted(transfer.donor, reason);
+        out.hold(new Action.Note(why + "; " + remedy));
         refusal = Optional.of(why);
         current = Optional.empty();
         notBefore = now.plus(Durations.times(retryAfter, PATIENCE));
     }
 
-    public void tick(Instant now) { if (current.isEmpty()) {
-copy.drop();
+    public void tick(Instant now) {
+        if (current.isEmpty()) {
+            copy.drop();
             return;
         }
         var transfer = current.get();

@@ -10,6 +10,6 @@ public interface TransferOutput {
     /// Carries out `action` once everything appended to the log so far is on disk.
     void hold(Action action);
 
-/// Passes an action on without waiting for the disk.
-void emit(Action action);
+    /// Passes an action on without waiting for the disk.
+    void emit(Action action);
 }

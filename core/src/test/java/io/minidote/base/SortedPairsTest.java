@@ -1,14 +1,14 @@
 package io.minidote.base;
 
-import java.util.stream.LongStream;
-import java.util.Arrays;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -23,7 +23,11 @@ class SortedPairsTest {
         for (var i = 0; i < 90_000; i++) {
             var pair = random.nextLong(4L * range);
             if (random.nextInt(10) < (i / 30_000 == 1 ? 1 : 8)) {
-                if (i % 3 == 0) { pairs.add(pair / 4, pair % 4); } else { pairs.addSoon(pair / 4, pair % 4); }
+                if (i % 3 == 0) {
+                    pairs.add(pair / 4, pair % 4);
+                } else {
+                    pairs.addSoon(pair / 4, pair % 4);
+                }
                 counts.merge(pair, 1, Integer::sum);
             } else {
                 pair =
@@ -54,14 +58,19 @@ class SortedPairsTest {
         assertThat(pairs.isEmpty()).isTrue();
     }
 
-@Test
-void morePairsThanMayWaitAreAllAddedInOrder() {
-var pairs = new SortedPairs();
-var firsts = new Random(1).longs(530_000).map(each -> each >> (each & 15)).toArray();
-Arrays.stream(firsts).forEach(first -> pairs.addSoon(first, 0));
-var walked = LongStream.builder();
-pairs.walk(Long.MIN_VALUE, (first, _) -> { walked.add(first); return true; });
-Arrays.sort(firsts);
-assertThat(walked.build().toArray()).isEqualTo(firsts);
-}
+    @Test
+    void morePairsThanMayWaitAreAllAddedInOrder() {
+        var pairs = new SortedPairs();
+        var firsts = new Random(1).longs(530_000).map(each -> each >> (each & 15)).toArray();
+        Arrays.stream(firsts).forEach(first -> pairs.addSoon(first, 0));
+        var walked = LongStream.builder();
+        pairs.walk(
+                Long.MIN_VALUE,
+                (first, _) -> {
+                    walked.add(first);
+                    return true;
+                });
+        Arrays.sort(firsts);
+        assertThat(walked.build().toArray()).isEqualTo(firsts);
+    }
 }

@@ -1,7 +1,5 @@
 package io.minidote.codec;
 
-import io.minidote.state.Slot;
-import io.minidote.crdt.Expiry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -14,6 +12,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.Stamp;
@@ -24,6 +23,7 @@ import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.SavedObjects;
 import io.minidote.state.SavedState;
+import io.minidote.state.Slot;
 import io.minidote.state.View;
 import io.minidote.store.Layout;
 import java.util.ArrayList;
@@ -130,10 +130,13 @@ class SavedCodecTest {
             var set = new Key<>(bucket, name, AddWinsSet.TYPE);
             var add = new AddWinsSet.Operation.Add(List.of(Bytes.of(i)));
             var expiry = new Key<>(bucket, name, Expiry.TYPE);
-for (var builder : builders) {
-if (i % 5 == 0) {
-builder.put(expiry, builder.get(expiry).apply(new Expiry.Operation.ExpireAt(i + 1L), stamp));
-}
+            for (var builder : builders) {
+                if (i % 5 == 0) {
+                    builder.put(
+                            expiry,
+                            builder.get(expiry)
+                                    .apply(new Expiry.Operation.ExpireAt(i + 1L), stamp));
+                }
                 if (i % 4 == 0) {
                     builder.put(set, builder.get(set).apply(add, stamp));
                 } else {
@@ -175,27 +178,30 @@ builder.put(expiry, builder.get(expiry).apply(new Expiry.Operation.ExpireAt(i + 
     }
 
     @Test
-void loadedRecordsHaveTheirIndexEntriesAndWeights() {
-var values = Objects.NONE.builder();
-fill(values);
-var reader = new SavedCodec.Reader(Layout.TINY);
-SavedCodec.write(saved(values.build()), 1_000).forEachRemaining(reader::accept);
-var read = reader.finish().view().objects();
-var emptied = read.resume();
-for (var bucket : read.buckets()) {
-assertThat(indexed(read, bucket)).isNotEmpty().containsExactlyInAnyOrderElementsOf(indexed(values.build(), bucket));
-read.keys(bucket).forEach((key, slot) -> emptied.put(bucket, key, slot, Slot.EMPTY));
-}
-assertThat(emptied.build().weight()).isZero();
-}
+    void loadedRecordsHaveTheirIndexEntriesAndWeights() {
+        var values = Objects.NONE.builder();
+        fill(values);
+        var reader = new SavedCodec.Reader(Layout.TINY);
+        SavedCodec.write(saved(values.build()), 1_000).forEachRemaining(reader::accept);
+        var read = reader.finish().view().objects();
+        var emptied = read.resume();
+        for (var bucket : read.buckets()) {
+            assertThat(indexed(read, bucket))
+                    .isNotEmpty()
+                    .containsExactlyInAnyOrderElementsOf(indexed(values.build(), bucket));
+            read.keys(bucket).forEach((key, slot) -> emptied.put(bucket, key, slot, Slot.EMPTY));
+        }
+        assertThat(emptied.build().weight()).isZero();
+    }
 
-private static List<Bytes> indexed(Objects objects, Bytes bucket) {
-var keys = new ArrayList<Bytes>();
-objects.forEachIndexed(bucket, (key, _) -> keys.add(key));
-return keys;
-}
+    private static List<Bytes> indexed(Objects objects, Bytes bucket) {
+        var keys = new ArrayList<Bytes>();
+        objects.forEachIndexed(bucket, (key, _) -> keys.add(key));
+        return keys;
+    }
 
-@Test void aPlainStringMayStandThereOnce() {
+    @Test
+    void aPlainStringMayStandThereOnce() {
         var builder = Objects.NONE.builder();
         var dot = new Dot(A, 2);
         var stamp = new Stamp(dot, dot, VectorClock.EMPTY, new HybridTime(1));

@@ -113,15 +113,16 @@ class FailoverTest extends RemovalScenario {
     }
 
     @Test
-void aLongTurnDoesNotUseUpTheCatchUp() {
-startBehind(new FailoverSettings(Duration.ofSeconds(4), BarrierMode.OFF, false));
-pass(500);
-cluster.tickAll(30_000);
-assertThat(a.replica.isReadable()).isFalse();
-assertThat(actions(a, Action.CatchUpExpired.class)).isEmpty();
-}
+    void aLongTurnDoesNotUseUpTheCatchUp() {
+        startBehind(new FailoverSettings(Duration.ofSeconds(4), BarrierMode.OFF, false));
+        pass(500);
+        cluster.tickAll(30_000);
+        assertThat(a.replica.isReadable()).isFalse();
+        assertThat(actions(a, Action.CatchUpExpired.class)).isEmpty();
+    }
 
-@Test void aHeldUpdateDoesNotRunAfterItsClientHasGivenUp() {
+    @Test
+    void aHeldUpdateDoesNotRunAfterItsClientHasGivenUp() {
         startBehind(FailoverSettings.USUAL);
         var id = new Asked("update");
         a.step(

@@ -1,18 +1,21 @@
 package io.minidote.engine;
 
-import io.minidote.state.Digest;
-import io.minidote.codec.DraftCodec;
-import io.minidote.codec.SavedCodec;
-import io.minidote.membership.Release;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.codec.DraftCodec;
+import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
+import io.minidote.state.Digest;
+import io.minidote.store.Chunks;
+import io.minidote.store.Layout;
+import java.nio.ByteBuffer;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -68,28 +71,69 @@ class SlicedMergeTest extends TransferScenario {
         assertConverged(cluster);
     }
 
-@Test
-void aReplicaWithoutDataWritesTheStateAsItArrives() {
-var cluster = Cluster.running("a", "b");
-cluster.releases.putAll(Map.of("a", Release.ANNOUNCED, "b", Release.ANNOUNCED));
-cluster.machines.values().forEach(Machine::restart);
-cluster.settle();
-for (var i = 0; i < 30; i++) { assign(cluster.machine("a"), i); }
-cluster.wipe("b", 77);
-cluster.introduce("a", "b");
-cluster.settle();
+    @Test
+    void aReplicaWithoutDataWritesTheStateAsItArrives() {
+        var cluster = Cluster.running("a", "b");
+        cluster.releases.putAll(Map.of("a", Release.ANNOUNCED, "b", Release.ANNOUNCED));
+        cluster.machines.values().forEach(Machine::restart);
+        cluster.settle();
+        for (var i = 0; i < 30; i++) {
+            assign(cluster.machine("a"), i);
+        }
+        cluster.wipe("b", 77);
+        cluster.introduce("a", "b");
+        cluster.settle();
 
-var wanted = cluster.machine("b").wanted;
-var saved = wanted.stream().filter(Action.Adopt.class::isInstance).map(each -> ((Action.Adopt) each).saved()).findFirst().orElseThrow();
-var reader = new SavedCodec.Reader();
-reader.accept(DraftCodec.header(saved, 4_096).orElseThrow());
-reader.accept(Bytes.EMPTY);
-for (var action : wanted) {
-if (action instanceof Action.DraftCopy(var unit)) { reader.accept(unit); }
-}
-var read = reader.finish().view();
-assertThat(wanted).doesNotContain(new Action.DropDraft());
-assertThat(read.objects().count(BUCKET).keys()).isEqualTo(30);
-assertThat(Digest.of(read, read.stable())).isEqualTo(Digest.of(saved.view(), read.stable()));
-}
+        var wanted = cluster.machine("b").wanted;
+        var saved =
+                wanted.stream()
+                        .filter(Action.Adopt.class::isInstance)
+                        .map(each -> ((Action.Adopt) each).saved())
+                        .findFirst()
+                        .orElseThrow();
+        var reader = new SavedCodec.Reader();
+        reader.accept(DraftCodec.header(saved, 4_096).orElseThrow());
+        reader.accept(Bytes.EMPTY);
+        for (var action : wanted) {
+            if (action instanceof Action.DraftCopy(var unit)) {
+                reader.accept(unit);
+            }
+        }
+        var read = reader.finish().view();
+        assertThat(wanted).doesNotContain(new Action.DropDraft());
+        assertThat(read.objects().count(BUCKET).keys()).isEqualTo(30);
+        assertThat(Digest.of(read, read.stable()))
+                .isEqualTo(Digest.of(saved.view(), read.stable()));
+    }
+
+    @Test
+    void aStateWithoutRoomBesideTheDataIsRefusedUntilThereIsSome() {
+        var cluster = behind();
+        var room = new AtomicInteger(5_000);
+        cluster.layout =
+                Layout.VALUES.taking(
+                        new Chunks() {
+                            @Override
+                            public ByteBuffer take(int bytes) {
+                                return IN_HEAP.take(bytes);
+                            }
+
+                            @Override
+                            public boolean fits(long weight) {
+                                return weight <= room.get();
+                            }
+                        });
+        var b = cluster.machine("b");
+        b.restart();
+        b.update(increment(1));
+        b.wanted.clear();
+        heal(cluster);
+        assertThat(adopted(b)).isFalse();
+        assertThat(b.notes).anyMatch(note -> note.contains("run minidote rebuild here"));
+
+        room.set(Integer.MAX_VALUE);
+        cluster.pass(40_000);
+        cluster.settle();
+        assertConverged(cluster);
+    }
 }

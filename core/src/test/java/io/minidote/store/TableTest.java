@@ -1,8 +1,8 @@
 package io.minidote.store;
 
-import io.minidote.base.ByteWriter;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaNumbers;
 import java.lang.ref.Reference;
@@ -122,9 +122,9 @@ class TableTest extends KeyMapContract {
         for (var key : keys) {
             var value = key.equals("long") ? "x".repeat(600) : key.repeat(key.length() % 3);
             var written = new ByteWriter();
-written.writeRaw(Bytes.of(">" + value));
-batch.add(Bytes.of(key), written, 1);
-expected.put(Bytes.of(key), Bytes.of(">" + value));
+            written.writeRaw(Bytes.of(">" + value));
+            batch.add(Bytes.of(key), written, 1);
+            expected.put(Bytes.of(key), Bytes.of(">" + value));
         }
         var table = table(Layout.TINY);
         var earlier = hasViews ? table.build() : KeyMap.<Bytes>empty();

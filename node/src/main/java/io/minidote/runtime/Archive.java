@@ -61,11 +61,11 @@ public final class Archive {
     private static final int DRAFT_HEADER = 64 << 10;
 
     /// The bytes of a peer's state that may wait for the disk, and those that do.
-private static final long MOST_UNWRITTEN = 8 << 20;
+    private static final long MOST_UNWRITTEN = 8 << 20;
 
-private final AtomicLong unwritten = new AtomicLong();
+    private final AtomicLong unwritten = new AtomicLong();
 
-private volatile boolean capturing;
+    private volatile boolean capturing;
 
     /// Whether the disk has no room for more segments, so that a snapshot is due.
     private volatile boolean pressed;
@@ -306,7 +306,7 @@ private volatile boolean capturing;
     /// Writes objects of a merged state in the background, and then runs `done`.
     void draft(Incarnation incarnation, List<Objects.Entry<?, ?, ?>> objects, Runnable done) {
         var open = openDraft(incarnation);
-later(
+        later(
                 incarnation,
                 () -> {
                     open.add(objects);
@@ -315,26 +315,28 @@ later(
     }
 
     /// Writes a unit of a peer's state in the background. Waits if the disk lags behind the peer.
-void draftCopy(Incarnation incarnation, Bytes unit) {
-var open = openDraft(incarnation);
-if (unwritten.getAndAdd(unit.length()) > MOST_UNWRITTEN) {
-saver.join();
-}
-later(incarnation, () -> {
-open.copy(unit);
-unwritten.addAndGet(-unit.length());
-});
-}
+    void draftCopy(Incarnation incarnation, Bytes unit) {
+        var open = openDraft(incarnation);
+        if (unwritten.getAndAdd(unit.length()) > MOST_UNWRITTEN) {
+            saver.join();
+        }
+        later(
+                incarnation,
+                () -> {
+                    open.copy(unit);
+                    unwritten.addAndGet(-unit.length());
+                });
+    }
 
-private SnapshotDraft openDraft(Incarnation incarnation) {
-if (draft == null) {
-pace.hurry();
-draft = new SnapshotDraft(incarnation.snapshots(), DRAFT_HEADER);
-}
-return draft;
-}
+    private SnapshotDraft openDraft(Incarnation incarnation) {
+        if (draft == null) {
+            pace.hurry();
+            draft = new SnapshotDraft(incarnation.snapshots(), DRAFT_HEADER);
+        }
+        return draft;
+    }
 
-private interface DiskWork {
+    private interface DiskWork {
         void run() throws IOException;
     }
 

@@ -61,13 +61,17 @@ public record Incarnation(
             int number, NodeStorage storage, RuntimeOptions options, Consumer<String> note)
             throws IOException {
         var snapshots = Snapshots.open(storage.snapshots());
-        var saved = snapshots.readNewest(OperationLog.replayableFrom(storage.log()),
-broken -> {
-note.accept("passed over a snapshot: " + broken.getMessage());
-OldVersions.collect(); // the part that was read
-},
-stored -> read(stored, note)).orElseGet(() -> SavedState.nothing(layout()));
-var settings = options.replica().apply(nonZero());
+        var saved =
+                snapshots
+                        .readNewest(
+                                OperationLog.replayableFrom(storage.log()),
+                                broken -> {
+                                    note.accept("passed over a snapshot: " + broken.getMessage());
+                                    OldVersions.collect(); // the part that was read
+                                },
+                                stored -> read(stored, note))
+                        .orElseGet(() -> SavedState.nothing(layout()));
+        var settings = options.replica().apply(nonZero());
         var replica =
                 new Replica(
                         storage.replica(),

@@ -188,23 +188,32 @@ public final class Mailbox {
     }
 
     /// Whether there is something beside a few small updates and reports of peers.
-boolean hasMoreThanFewUpdates() {
-lock.lock();
-try {
-if (bytes > FEW_BYTES / 2) { return true; }
-for (var mail : mails) {
-if (!(mail instanceof Mail.Message message && (message.canWait() || isRoutine(message.input())))) { return true; }
-}
-return false;
-} finally { lock.unlock(); }
-}
+    boolean hasMoreThanFewUpdates() {
+        lock.lock();
+        try {
+            if (bytes > FEW_BYTES / 2) {
+                return true;
+            }
+            for (var mail : mails) {
+                if (!(mail instanceof Mail.Message message
+                        && (message.canWait() || isRoutine(message.input())))) {
+                    return true;
+                }
+            }
+            return false;
+        } finally {
+            lock.unlock();
+        }
+    }
 
-private static boolean isRoutine(Input.Received received) {
-var message = received.envelope().message();
-return message instanceof PeerMessage.Updates || message instanceof PeerMessage.Brief || message instanceof PeerMessage.Delivered;
-}
+    private static boolean isRoutine(Input.Received received) {
+        var message = received.envelope().message();
+        return message instanceof PeerMessage.Updates
+                || message instanceof PeerMessage.Brief
+                || message instanceof PeerMessage.Delivered;
+    }
 
-/// Whether there are only a few requests, all of them brief, and a few small messages, and the
+    /// Whether there are only a few requests, all of them brief, and a few small messages, and the
     /// latest takes had few requests too.
     boolean hasOnlyFewAndBrief() {
         lock.lock();

@@ -14,6 +14,9 @@ final class OutsideChunks implements Chunks {
 
     private static final long LEFT = 64 << 20;
 
+    /// The heap of a node without data.
+    private static final long OWN_HEAP = 16 << 20;
+
     private final Chunks outside;
     private volatile boolean wasRefused;
 
@@ -64,6 +67,13 @@ final class OutsideChunks implements Chunks {
             noteRefusal();
         }
         return chunk;
+    }
+
+    @Override
+    public boolean fits(long weight) {
+        var heap = Runtime.getRuntime().maxMemory();
+        var room = heap - heap / 16 - OWN_HEAP;
+        return weight <= room || weight - Jvm.used() <= room;
     }
 
     private synchronized void noteRefusal() {

@@ -9,10 +9,10 @@ import java.util.List;
 ///
 /// Each message costs both nodes system calls and a wake-up, and the receiver a turn with a sync.
 /// So while many clients write here and peers write too, the transactions of a few turns leave
-/// together, and messages of peers join the next turn of clients. 
+/// together, and messages of peers join the next turn of clients.
 ///
-/// A steady stream of updates from distant peers shares turns, too: each waits for an eighth of
-/// the round trip, or for the next client. Otherwise nothing waits.
+/// A steady stream of updates from distant peers shares turns, too: each waits for an eighth of the
+/// round trip, or for the next client. Otherwise nothing waits.
 ///
 /// Times are those of [System#nanoTime].
 final class Pacing {
@@ -29,14 +29,14 @@ final class Pacing {
     private static final int MANY_REQUESTS = 4;
 
     /// From this round trip on, the wait for a shared turn adds little to the way of an update.
-private static final long DISTANT_NANOS = Duration.ofMillis(20).toNanos();
+    private static final long DISTANT_NANOS = Duration.ofMillis(20).toNanos();
 
-private static final long LONGEST_SHARE_NANOS = Duration.ofMillis(10).toNanos();
+    private static final long LONGEST_SHARE_NANOS = Duration.ofMillis(10).toNanos();
 
-private volatile long clientsExpectedUntil;
+    private volatile long clientsExpectedUntil;
 
-/// Until then a few updates of peers need no turn of their own.
-private volatile long sharedUntil;
+    /// Until then a few updates of peers need no turn of their own.
+    private volatile long sharedUntil;
 
     // Only the thread that takes a turn uses the rest.
 
@@ -47,12 +47,12 @@ private volatile long sharedUntil;
     private long urgentUntil;
 
     /// The wait for a shared turn that the distance of the peers allows.
-private long shareNanos;
+    private long shareNanos;
 
-/// Whether such a wait would have collected several transactions in the latest period.
-private boolean isSteady;
+    /// Whether such a wait would have collected several transactions in the latest period.
+    private boolean isSteady;
 
-private long decidedAt;
+    private long decidedAt;
     private long nanosInTurns;
     private int turnsOfClients;
     private int requests;
@@ -63,19 +63,19 @@ private long decidedAt;
         decidedAt = now;
         clientsExpectedUntil = now;
         urgentUntil = now;
-sharedUntil = now;
-}
+        sharedUntil = now;
+    }
 
-/// @param roundTrip that of the nearest peer
-void noteDistance(Duration roundTrip) {
-var nanos = roundTrip.toNanos();
-shareNanos = nanos < DISTANT_NANOS ? 0 : Math.min(nanos / 8, LONGEST_SHARE_NANOS);
-}
+    /// @param roundTrip that of the nearest peer
+    void noteDistance(Duration roundTrip) {
+        var nanos = roundTrip.toNanos();
+        shareNanos = nanos < DISTANT_NANOS ? 0 : Math.min(nanos / 8, LONGEST_SHARE_NANOS);
+    }
 
-/// Whether messages may be left in the mailbox, so that the loop must not rest.
-boolean defersMessages(long now) {
-return isSteady || expectsClients(now);
-}
+    /// Whether messages may be left in the mailbox, so that the loop must not rest.
+    boolean defersMessages(long now) {
+        return isSteady || expectsClients(now);
+    }
 
     /// Whether messages of peers should wait for the next turn of clients. For any thread.
     boolean expectsClients(long now) {
@@ -87,9 +87,9 @@ return isSteady || expectsClients(now);
     /// before. For any thread.
     boolean isUrgent(Mailbox mailbox, long now) {
         if (expectsClients(now)) {
-return mailbox.hasMoreThanMessages();
-}
-return now - sharedUntil < 0 ? mailbox.hasMoreThanFewUpdates() : mailbox.isUrgent();
+            return mailbox.hasMoreThanMessages();
+        }
+        return now - sharedUntil < 0 ? mailbox.hasMoreThanFewUpdates() : mailbox.isUrgent();
     }
 
     /// The pause between two pushes of own transactions to the peers.
@@ -121,8 +121,9 @@ return now - sharedUntil < 0 ? mailbox.hasMoreThanFewUpdates() : mailbox.isUrgen
         }
         nanosInTurns += ended - began;
         if (ended - decidedAt >= PERIOD_NANOS) {
-            decide(ended); }
-sharedUntil = isSteady && ended - urgentUntil >= 0 ? began + shareNanos : began;
+            decide(ended);
+        }
+        sharedUntil = isSteady && ended - urgentUntil >= 0 ? began + shareNanos : began;
     }
 
     private static boolean isAwaited(Mailbox.Mail mail) {
@@ -152,7 +153,7 @@ sharedUntil = isSteady && ended - urgentUntil >= 0 ? began + shareNanos : began;
                         : 0;
 
         isSteady = transactionsOfPeers * shareNanos >= 2 * period;
-decidedAt = now;
+        decidedAt = now;
         nanosInTurns = 0;
         turnsOfClients = 0;
         requests = 0;

@@ -1,12 +1,12 @@
 package io.minidote.runtime;
 
-import io.minidote.link.LinkStatus;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.ReplicaId;
 import io.minidote.comparison.ComparisonSettings;
 import io.minidote.engine.UpdateFailed;
+import io.minidote.link.LinkStatus;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -229,7 +229,7 @@ final class Turns {
 
     private void inspected(Status seen) {
         memory.inspected(seen);
-node.link.ifPresent(link -> pacing.noteDistance(shortestRoundTrip(link.status())));
+        node.link.ifPresent(link -> pacing.noteDistance(shortestRoundTrip(link.status())));
         node.writer.noteMemory(seen.memory().used());
         capacities.tell(
                 node.clock.now(),
@@ -243,10 +243,14 @@ node.link.ifPresent(link -> pacing.noteDistance(shortestRoundTrip(link.status())
     }
 
     private static Duration shortestRoundTrip(LinkStatus link) {
-return link.peers().values().stream().filter(LinkStatus.Peer::connected).map(peer -> peer.line().roundTrip().orElse(Duration.ZERO)).min(Duration::compareTo).orElse(Duration.ZERO);
-}
+        return link.peers().values().stream()
+                .filter(LinkStatus.Peer::connected)
+                .map(peer -> peer.line().roundTrip().orElse(Duration.ZERO))
+                .min(Duration::compareTo)
+                .orElse(Duration.ZERO);
+    }
 
-/// Carries out actions. If they appended anything, steps the replica again, which then releases
+    /// Carries out actions. If they appended anything, steps the replica again, which then releases
     /// replies and messages.
     private void perform(List<Action> wanted) throws IOException {
         var actions = wanted;
@@ -313,7 +317,7 @@ return link.peers().values().stream().filter(LinkStatus.Peer::connected).map(pee
                 openIfReadable();
             }
             case Action.DraftCopy(var unit) -> node.archive.draftCopy(node.incarnation(), unit);
-case Action.DropDraft() -> node.archive.dropDraft();
+            case Action.DropDraft() -> node.archive.dropDraft();
             case Action.Note(var text) -> LOG.info(text);
             case Action.Renew(var why) -> renewing = Optional.of(why);
             case Action.Adopt adopt ->

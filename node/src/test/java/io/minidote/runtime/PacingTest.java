@@ -1,6 +1,5 @@
 package io.minidote.runtime;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -11,6 +10,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -97,34 +97,34 @@ class PacingTest {
         assertNothingWaits();
     }
 
-private boolean isUrgent(PeerMessage message, int bytes, long afterMillis) {
-var mailbox = new Mailbox(100, 1 << 20);
-mailbox.offer(new Input.Received(new Envelope(PEER, 1, message)), bytes);
-return pacing.isUrgent(mailbox, now + afterMillis * MILLI);
-}
+    private boolean isUrgent(PeerMessage message, int bytes, long afterMillis) {
+        var mailbox = new Mailbox(100, 1 << 20);
+        mailbox.offer(new Input.Received(new Envelope(PEER, 1, message)), bytes);
+        return pacing.isUrgent(mailbox, now + afterMillis * MILLI);
+    }
 
-@Test
-void steadyUpdatesOfDistantPeersShareTurns() {
-pacing.noteDistance(Duration.ofMillis(40));
-turns(MILLI, 0, 0, UPDATES);
-assertThat(isUrgent(UPDATES, 100, 4)).isFalse();
-assertThat(pacing.defersMessages(now)).isTrue();
-assertThat(isUrgent(UPDATES, 100, 5)).isTrue();
-assertThat(isUrgent(UPDATES, 10_000, 0)).isTrue();
-assertThat(isUrgent(new PeerMessage.AskForClock(1), 10, 0)).isTrue();
-assertThat(pacing.pauseNanos()).isZero();
-}
+    @Test
+    void steadyUpdatesOfDistantPeersShareTurns() {
+        pacing.noteDistance(Duration.ofMillis(40));
+        turns(MILLI, 0, 0, UPDATES);
+        assertThat(isUrgent(UPDATES, 100, 4)).isFalse();
+        assertThat(pacing.defersMessages(now)).isTrue();
+        assertThat(isUrgent(UPDATES, 100, 5)).isTrue();
+        assertThat(isUrgent(UPDATES, 10_000, 0)).isTrue();
+        assertThat(isUrgent(new PeerMessage.AskForClock(1), 10, 0)).isTrue();
+        assertThat(pacing.pauseNanos()).isZero();
+    }
 
-@Test
-void updatesDoNotWaitIfTheyAreNearRareOrAwaited() {
-pacing.noteDistance(Duration.ofMillis(19));
-turns(MILLI / 10, 0, 0, UPDATES);
-assertThat(isUrgent(UPDATES, 100, 0)).isTrue();
-pacing.noteDistance(Duration.ofMillis(80));
-turns(10 * MILLI, 0, 0, UPDATES);
-assertThat(isUrgent(UPDATES, 100, 0)).isTrue();
-pacing.hurry(now + 200 * MILLI);
-turns(MILLI, 0, 0, UPDATES);
-assertThat(isUrgent(UPDATES, 100, 0)).isTrue();
-}
+    @Test
+    void updatesDoNotWaitIfTheyAreNearRareOrAwaited() {
+        pacing.noteDistance(Duration.ofMillis(19));
+        turns(MILLI / 10, 0, 0, UPDATES);
+        assertThat(isUrgent(UPDATES, 100, 0)).isTrue();
+        pacing.noteDistance(Duration.ofMillis(80));
+        turns(10 * MILLI, 0, 0, UPDATES);
+        assertThat(isUrgent(UPDATES, 100, 0)).isTrue();
+        pacing.hurry(now + 200 * MILLI);
+        turns(MILLI, 0, 0, UPDATES);
+        assertThat(isUrgent(UPDATES, 100, 0)).isTrue();
+    }
 }

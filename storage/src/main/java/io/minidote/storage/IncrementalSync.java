@@ -15,11 +15,11 @@ final class IncrementalSync implements DiskFile {
     private static final long SHORTEST_INTERVAL = 1 << 20;
 
     /// A sync of this many bytes is slow on most disks, and so no reason for a longer interval.
-private static final long LONGEST_INTERVAL = 4 << 20;
+    private static final long LONGEST_INTERVAL = 4 << 20;
 
-/// After a slower sync the next interval is twice as long. On such a disk, many syncs would
-/// delay the file until the log has no room.
-static final Duration SLOW_SYNC = Duration.ofMillis(20);
+    /// After a slower sync the next interval is twice as long. On such a disk, many syncs would
+    /// delay the file until the log has no room.
+    static final Duration SLOW_SYNC = Duration.ofMillis(20);
 
     private final DiskFile file;
     private final LongSupplier nanoTime;

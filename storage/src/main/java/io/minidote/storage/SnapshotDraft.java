@@ -19,7 +19,7 @@ public final class SnapshotDraft {
     private @Nullable DiskFile file;
     private SnapshotFormat.@Nullable Writer writer;
     private boolean isDropped;
-private boolean isCopy;
+    private boolean isCopy;
 
     /// @param headerBytes the room for clocks and members
     public SnapshotDraft(Snapshots snapshots, int headerBytes) {
@@ -30,27 +30,29 @@ private boolean isCopy;
     /// Writes objects, which replace earlier ones. Drops the draft if the disk is full.
     public void add(List<Objects.Entry<?, ?, ?>> objects) throws IOException {
         if (!objects.isEmpty()) {
-write(open -> open.write(() -> DraftCodec.objects(objects, open::writeEarly)));
-}
-}
+            write(open -> open.write(() -> DraftCodec.objects(objects, open::writeEarly)));
+        }
+    }
 
-/// Writes the next chunk of a whole saved state, from its second one on. Such a draft gets no
-/// other objects.
-public void copy(Bytes chunk) throws IOException {
-if (!isCopy) {
-isCopy = true;
-write(open -> open.write(Bytes.EMPTY));
-}
-write(open -> open.write(chunk));
-}
+    /// Writes the next chunk of a whole saved state, from its second one on. Such a draft gets no
+    /// other objects.
+    public void copy(Bytes chunk) throws IOException {
+        if (!isCopy) {
+            isCopy = true;
+            write(open -> open.write(Bytes.EMPTY));
+        }
+        write(open -> open.write(chunk));
+    }
 
-private interface Content {
-void writeTo(SnapshotFormat.Writer writer) throws IOException;
-}
+    private interface Content {
+        void writeTo(SnapshotFormat.Writer writer) throws IOException;
+    }
 
-private void write(Content content) throws IOException {
-if (isDropped) { return; }
-isDropped = true; // after any failure the file may lack objects
+    private void write(Content content) throws IOException {
+        if (isDropped) {
+            return;
+        }
+        isDropped = true; // after any failure the file may lack objects
         try {
             if (writer == null) {
                 file = disk.create(NAME, 0);
@@ -58,7 +60,7 @@ isDropped = true; // after any failure the file may lack objects
                 writer.write(Bytes.owning(new byte[headerBytes]));
             }
             content.writeTo(writer);
-isDropped = false;
+            isDropped = false;
         } catch (DiskFull _) {
             drop();
         }

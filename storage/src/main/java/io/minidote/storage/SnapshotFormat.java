@@ -21,8 +21,8 @@ final class SnapshotFormat {
     private static final int CHUNK_HEADER = 16;
     private static final int FOOTER = 32;
 
-/// A chunk up to this length is joined with its header, which saves a write.
-private static final int LONGEST_COPIED = 64 << 10;
+    /// A chunk up to this length is joined with its header, which saves a write.
+    private static final int LONGEST_COPIED = 64 << 10;
 
     private static final int CHUNK = 'C' << 24 | 'H' << 16 | 'N' << 8 | 'K';
     private static final int END = 'D' << 24 | 'O' << 16 | 'N' << 8 | 'E';
@@ -119,9 +119,9 @@ private static final int LONGEST_COPIED = 64 << 10;
         void write(Bytes chunk) throws IOException {
             var length = Math.addExact(early, chunk.length());
             var isCopied = early == 0 && length <= LONGEST_COPIED;
-var behindHeader = isCopied ? chunk : Bytes.EMPTY;
-if (isCopied) {
-crc.update(chunk.asBuffer());
+            var behindHeader = isCopied ? chunk : Bytes.EMPTY;
+            if (isCopied) {
+                crc.update(chunk.asBuffer());
             } else {
                 writePiece(chunk.asBuffer());
             }

@@ -104,8 +104,10 @@ public final class Snapshots {
     /// @return whether there were others
     public synchronized boolean keepNewest() throws IOException {
         var names = names();
-        if (names.size() < 2 || !isWhole(names.getFirst())) { return false; }
-for (var name : names.subList(1, names.size())) {
+        if (names.size() < 2 || !isWhole(names.getFirst())) {
+            return false;
+        }
+        for (var name : names.subList(1, names.size())) {
             disk.delete(name);
         }
         return true;
@@ -168,30 +170,37 @@ for (var name : names.subList(1, names.size())) {
     /// @throws CorruptFile if damaged snapshots leave no way to start
     public Optional<StoredSnapshot> newest(
             long logFrom, Consumer<CorruptFile> broken, Progress progress) throws IOException {
-return readNewest(logFrom, broken, snapshot -> { snapshot.check(progress); return snapshot; });
-}
+        return readNewest(
+                logFrom,
+                broken,
+                snapshot -> {
+                    snapshot.check(progress);
+                    return snapshot;
+                });
+    }
 
-/// Reads a snapshot to its end.
-@FunctionalInterface
-public interface Loader<T> {
-T load(StoredSnapshot snapshot) throws IOException;
-}
+    /// Reads a snapshot to its end.
+    @FunctionalInterface
+    public interface Loader<T> {
+        T load(StoredSnapshot snapshot) throws IOException;
+    }
 
-/// As [#newest], but the loading finds the damage, so that a snapshot is read only once.
-public <T> Optional<T> readNewest(long logFrom, Consumer<CorruptFile> broken, Loader<T> loader) throws IOException {
-var last = Optional.<CorruptFile>empty();
+    /// As [#newest], but the loading finds the damage, so that a snapshot is read only once.
+    public <T> Optional<T> readNewest(long logFrom, Consumer<CorruptFile> broken, Loader<T> loader)
+            throws IOException {
+        var last = Optional.<CorruptFile>empty();
         for (var name : names()) {
             var logIndex = SnapshotFormat.logIndex(name);
             if (logIndex < logFrom) {
                 break;
             }
             try {
-return Optional.of(loader.load(stored(name)));
-} catch (CorruptFile corrupt) {
-if (isWhole(name)) {
-throw corrupt; // its content is unknown here, perhaps of a later release
-}
-broken.accept(corrupt);
+                return Optional.of(loader.load(stored(name)));
+            } catch (CorruptFile corrupt) {
+                if (isWhole(name)) {
+                    throw corrupt; // its content is unknown here, perhaps of a later release
+                }
+                broken.accept(corrupt);
                 last = Optional.of(corrupt);
             }
         }
@@ -207,15 +216,15 @@ broken.accept(corrupt);
     }
 
     private boolean isWhole(String name) throws IOException {
-try {
-stored(name).check(Progress.SILENT);
-return true;
-} catch (CorruptFile _) {
-return false;
-}
-}
+        try {
+            stored(name).check(Progress.SILENT);
+            return true;
+        } catch (CorruptFile _) {
+            return false;
+        }
+    }
 
-private long size(String name) throws IOException {
+    private long size(String name) throws IOException {
         try (var file = disk.open(name)) {
             return file.size();
         }

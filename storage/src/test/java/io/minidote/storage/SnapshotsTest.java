@@ -91,14 +91,24 @@ class SnapshotsTest {
     }
 
     @Test
-void aWholeSnapshotOfUnknownContentIsNotPassedOver() throws IOException {
-write(10, "ten");
-write(20, "twenty");
-assertThatThrownBy(() -> Snapshots.open(disk).readNewest(10, broken::add, snapshot -> { throw new CorruptFile(snapshot.path(), 0, "an unknown type"); })).hasMessageContaining("20.snap");
-assertThat(broken).isEmpty();
-}
+    void aWholeSnapshotOfUnknownContentIsNotPassedOver() throws IOException {
+        write(10, "ten");
+        write(20, "twenty");
+        assertThatThrownBy(() ->
+                        Snapshots.open(disk)
+                                .readNewest(
+                                        10,
+                                        broken::add,
+                                        snapshot -> {
+                                            throw new CorruptFile(
+                                                    snapshot.path(), 0, "an unknown type");
+                                        }))
+                .hasMessageContaining("20.snap");
+        assertThat(broken).isEmpty();
+    }
 
-@Test void everyFlippedByteAndEveryCutIsFound() throws IOException {
+    @Test
+    void everyFlippedByteAndEveryCutIsFound() throws IOException {
         write(10, "ten", "", "eleven");
         var name = SnapshotFormat.fileName(10);
         var whole = Files.readAllBytes(folder.resolve(name));

@@ -17,7 +17,7 @@ final class G1Heap implements HeapRoom.Heap {
 
     private static final int MOST_COLLECTIONS = 16;
     private static final long LONGEST_REST_MILLIS = 200;
-private static final int GARBAGE = 128 << 10;
+    private static final int GARBAGE = 128 << 10;
     private static final int MOST_ARRAYS = 1 << 15;
     private static final int LEAST_FREE_PERCENT = 4;
     private static final Duration ADJUST_EVERY = Duration.ofMillis(10);
@@ -44,8 +44,8 @@ private static final int GARBAGE = 128 << 10;
     private volatile byte[] garbage = {};
 
     private final long idleMillis = Long.parseLong(option("G1PeriodicGCInterval"));
-private long spacedMillis = idleMillis;
-private int least = -1;
+    private long spacedMillis = idleMillis;
+    private int least = -1;
     private int most = -1;
 
     private G1Heap() {}
@@ -72,15 +72,16 @@ private int least = -1;
     }
 
     /// Lets G1 mark an idle heap more rarely if it is large.
-void spaceIdleMarkings() {
-var millis = idleMillis * (1 + content() / (64 << 20));
-if (millis != spacedMillis) {
-spacedMillis = millis;
-options.setVMOption("G1PeriodicGCInterval", Long.toString(millis));
-}
-}
+    void spaceIdleMarkings() {
+        var millis = idleMillis * (1 + content() / (64 << 20));
+        if (millis != spacedMillis) {
+            spacedMillis = millis;
+            options.setVMOption("G1PeriodicGCInterval", Long.toString(millis));
+        }
+    }
 
-@Override public long size() {
+    @Override
+    public long size() {
         return Runtime.getRuntime().totalMemory();
     }
 
@@ -157,13 +158,15 @@ options.setVMOption("G1PeriodicGCInterval", Long.toString(millis));
         var useless = 0;
         for (var i = 0; i < MOST_COLLECTIONS && useless < 2; i++) {
             var paused = pausedMillis();
-var canary = new WeakReference<>(new Object());
+            var canary = new WeakReference<>(new Object());
             while (!canary.refersTo(null) && arrays++ < MOST_ARRAYS) {
                 garbage = new byte[GARBAGE];
             }
             useless = content() < lowest - (1 << 20) ? 0 : useless + 1;
             lowest = Math.min(lowest, content());
-if (!isUrgent) { Thread.sleep(Math.min(2 * (pausedMillis() - paused), LONGEST_REST_MILLIS)); }
+            if (!isUrgent) {
+                Thread.sleep(Math.min(2 * (pausedMillis() - paused), LONGEST_REST_MILLIS));
+            }
         }
     }
 }

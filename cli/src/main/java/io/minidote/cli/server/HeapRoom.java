@@ -20,9 +20,9 @@ final class HeapRoom {
     static final long LEAST_ROOM = 8 << 20;
 
     /// With less in these looks, a node counts as idle.
-private static final long ACTIVE = 16 << 20;
+    private static final long ACTIVE = 16 << 20;
 
-/// G1 frees the garbage that a marking has found within this number of young collections.
+    /// G1 frees the garbage that a marking has found within this number of young collections.
     private static final int COLLECTIONS_TO_FREE = 10;
 
     private static final int MOST_COMPACTIONS = 6;
@@ -58,8 +58,8 @@ private static final long ACTIVE = 16 << 20;
 
         /// Frees the regions that a marking has found partly empty.
         ///
-/// @param isUrgent whether the pauses may follow each other without rests
-void compact(boolean isUrgent) throws InterruptedException;
+        /// @param isUrgent whether the pauses may follow each other without rests
+        void compact(boolean isUrgent) throws InterruptedException;
     }
 
     private final Heap heap;
@@ -76,7 +76,7 @@ void compact(boolean isUrgent) throws InterruptedException;
     private long compiledMillis;
 
     private boolean isBusy;
-private boolean isLoading;
+    private boolean isLoading;
 
     private long markings = -1;
     private long totalAtMarking;
@@ -114,9 +114,11 @@ private boolean isLoading;
     }
 
     /// While a node reads its data, nearly all old objects stay alive.
-void setLoading(boolean isLoading) { this.isLoading = isLoading; }
+    void setLoading(boolean isLoading) {
+        this.isLoading = isLoading;
+    }
 
-/// Collects the whole heap, and returns the memory beyond its limit.
+    /// Collects the whole heap, and returns the memory beyond its limit.
     ///
     /// @param compacts whether the garbage between live objects must go, too
     void relieve(boolean compacts) throws InterruptedException {
@@ -172,12 +174,12 @@ void setLoading(boolean isLoading) { this.isLoading = isLoading; }
     private boolean isTooLarge(long size, long room) {
         var spare = isBusy ? room / 4 : room;
         return size > Math.max(live + room, smallest) + Math.max(spare, leastGain());
-}
+    }
 
-/// A marking takes time in proportion to the data, so it must return a share of the process.
-private long leastGain() {
-return (live + heap.outside()) / (generation.recent() >= ACTIVE ? 8 : 32);
-}
+    /// A marking takes time in proportion to the data, so it must return a share of the process.
+    private long leastGain() {
+        return (live + heap.outside()) / (generation.recent() >= ACTIVE ? 8 : 32);
+    }
 
     private boolean isFreed(long total) {
         return total - totalAtMarking
@@ -217,10 +219,13 @@ return (live + heap.outside()) / (generation.recent() >= ACTIVE ? 8 : 32);
         }
         lowest = Math.min(lowest, content);
         live = isLoading || isFreed(total) ? lowest : Math.min(live, lowest);
-        var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + live / (isLoading ? 2 : 4)));
-if (recent >= ACTIVE) {
-room = Math.max(room, live / 3); // a fuller heap would be marked at each collection
-}
+        var room =
+                Math.max(
+                        LEAST_ROOM + live / 32,
+                        Math.min(recent, young + live / (isLoading ? 2 : 4)));
+        if (recent >= ACTIVE) {
+            room = Math.max(room, live / 3); // a fuller heap would be marked at each collection
+        }
         var allowed = Math.max(LEAST_ROOM, ceiling - live);
         room = Math.min(room, allowed);
         var least = Math.max(0, live + room - content);

@@ -1,7 +1,5 @@
 package io.minidote.cli.server;
 
-import io.minidote.replica.ReplicaAccess.Serving;
-import java.util.function.BooleanSupplier;
 import com.sun.management.ThreadMXBean;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.RedisDoor;
@@ -9,9 +7,11 @@ import io.minidote.doors.sockets.Transport;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.memory.MemoryPlan;
 import io.minidote.memory.MemoryUse;
+import io.minidote.replica.ReplicaAccess.Serving;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,7 +61,11 @@ final class MemoryWatch {
 
     /// The node has read its data.
     void guard(Server server) {
-        served = new Served(server.node().memoryGuard(), server.redisDoor(), () -> server.node().serving() instanceof Serving.NotYet);
+        served =
+                new Served(
+                        server.node().memoryGuard(),
+                        server.redisDoor(),
+                        () -> server.node().serving() instanceof Serving.NotYet);
         LockSupport.unpark(sizer);
     }
 
@@ -166,14 +170,14 @@ final class MemoryWatch {
             var now = runtime.getUptime();
             room.limitTo(Math.max(free, ceiling - free / 2));
             if (now >= nextLook) {
-var known = served;
-room.setLoading(known == null || known.isLoading().getAsBoolean());
+                var known = served;
+                room.setLoading(known == null || known.isLoading().getAsBoolean());
                 room.look(
                         threads.getTotalThreadAllocatedBytes()
                                 - threads.getCurrentThreadAllocatedBytes(),
                         now);
                 heap.spaceIdleMarkings();
-nextLook = runtime.getUptime() + LOOK_MILLIS;
+                nextLook = runtime.getUptime() + LOOK_MILLIS;
             }
             var node = served;
             var isWanted =

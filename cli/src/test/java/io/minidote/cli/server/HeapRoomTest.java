@@ -166,19 +166,20 @@ class HeapRoomTest {
     }
 
     @Test
-void aModestLoadOnMuchDataKeepsItsRoomWithoutMarkings() throws InterruptedException {
-heap.live = 600 * MIB;
-heap.size = 1_200 * MIB;
-look(100, 3 * MIB);
-var markings = heap.markings;
-for (var i = 0; i < 10; i++) {
-look(100, (1 + i % 4) * MIB);
-}
-assertThat(heap.size).isBetween(760 * MIB, 900 * MIB);
-assertThat(heap.markings).isEqualTo(markings);
-}
+    void aModestLoadOnMuchDataKeepsItsRoomWithoutMarkings() throws InterruptedException {
+        heap.live = 600 * MIB;
+        heap.size = 1_200 * MIB;
+        look(100, 3 * MIB);
+        var markings = heap.markings;
+        for (var i = 0; i < 10; i++) {
+            look(100, (1 + i % 4) * MIB);
+        }
+        assertThat(heap.size).isBetween(760 * MIB, 900 * MIB);
+        assertThat(heap.markings).isEqualTo(markings);
+    }
 
-@Test void calmNodeGetsRoomAtTheFirstLookOfALoad() throws InterruptedException {
+    @Test
+    void calmNodeGetsRoomAtTheFirstLookOfALoad() throws InterruptedException {
         look(100, BUSY);
         look(2 * HeapRoom.LOOKS, CALM);
         assertThat(heap.size - heap.live).isLessThan(BUSY / 4);

@@ -25,9 +25,9 @@ record EntryBound(VectorClock dots, int named, @Nullable ResetIndex index) {
                             dots, named + 1, index == null ? null : index.withNamed(place, size));
         }
         if (!wasNamed && index == null && more instanceof Dot only && dots.contains(only)) {
-return this; // as for most entries of a saved state
-}
-var changed = wasNamed && index != null ? index.withoutNamed(place, named - 1) : index;
+            return this; // as for most entries of a saved state
+        }
+        var changed = wasNamed && index != null ? index.withoutNamed(place, named - 1) : index;
         var clock = dots;
         for (var dot : more.list()) {
             clock = clock.with(dot);

@@ -504,9 +504,13 @@ public final class ReplicaContext {
             outbox.emit(new Action.Fetch(fetch));
         }
 
-        @Override public void emit(Action action) { outbox.emit(action); }
+        @Override
+        public void emit(Action action) {
+            outbox.emit(action);
+        }
 
-@Override public void hold(Action action) {
+        @Override
+        public void hold(Action action) {
             outbox.hold(action);
         }
     }

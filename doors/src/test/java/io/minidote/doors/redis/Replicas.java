@@ -656,7 +656,8 @@ public final class Replicas {
                         Replicas.this.commit();
                     }
                     case Action.EndState _,
-                            Action.DropDraft _, Action.DraftCopy _,
+                            Action.DropDraft _,
+                            Action.DraftCopy _,
                             Action.ToGroup _,
                             Action.OfFailover _,
                             Action.Hash _,

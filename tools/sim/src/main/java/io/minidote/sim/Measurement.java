@@ -150,7 +150,8 @@ public final class Measurement {
                 }
                 case Action.Draft(var slice, _) -> take(new Input.Drafted(slice));
                 case Action.EndState _,
-                        Action.DropDraft _, Action.DraftCopy _,
+                        Action.DropDraft _,
+                        Action.DraftCopy _,
                         Action.ToGroup _,
                         Action.Hash _,
                         Action.Reply _,

@@ -253,12 +253,14 @@ final class NodeDisk {
     }
 
     void draftCopy(Bytes unit) throws IOException {
-if (drafted.isEmpty()) { drafted.add(Bytes.EMPTY); }
-drafted.add(unit);
-draft.copy(unit);
-}
+        if (drafted.isEmpty()) {
+            drafted.add(Bytes.EMPTY);
+        }
+        drafted.add(unit);
+        draft.copy(unit);
+    }
 
-void dropDraft() throws IOException {
+    void dropDraft() throws IOException {
         draft.drop();
         drafted.clear();
         draft = new SnapshotDraft(snapshots, DRAFT_HEADER);
@@ -268,9 +270,9 @@ void dropDraft() throws IOException {
         var header = DraftCodec.header(saved, DRAFT_HEADER);
         if (header.isPresent() && !drafted.isEmpty()) {
             if (drafted.getFirst().length() > 0) { // a copy has its answers
-drafted.addAll(DraftCodec.end(saved));
-}
-drafted.addFirst(header.get());
+                drafted.addAll(DraftCodec.end(saved));
+            }
+            drafted.addFirst(header.get());
             var reader = new SavedCodec.Reader();
             drafted.forEach(reader::accept);
             var read = reader.finish().view();

@@ -505,7 +505,7 @@ final class RunningNode {
                 door.ifPresent(open -> open.perform(order));
             }
             case Action.DraftCopy(var unit) -> disk.draftCopy(unit);
-case Action.DropDraft() -> disk.dropDraft();
+            case Action.DropDraft() -> disk.dropDraft();
             case Action.Adopt(var saved) -> disk.adopt(saved);
             case Action.Save(var saved) -> later(chance.between(50, 20_000), () -> save(saved));
             case Action.Note(var text) -> trace("notes", text, 0);
