@@ -22,7 +22,10 @@ final class HeapRoom {
     /// With less in these looks, a node counts as idle.
     private static final long ACTIVE = 16 << 20;
 
-    /// G1 frees the garbage that a marking has found within this number of young collections.
+    /// Up to this size, more room costs little memory and saves many markings.
+private static final long SMALL = 128 << 20;
+
+/// G1 frees the garbage that a marking has found within this number of young collections.
     private static final int COLLECTIONS_TO_FREE = 10;
 
     private static final int MOST_COMPACTIONS = 6;
@@ -233,7 +236,7 @@ final class HeapRoom {
             least = 0; // G1 counts new objects as used, and would grow beyond the limit
         }
         // The upper bound of a busy node is loose: memory that comes back costs page faults.
-        var most = Math.min(isBusy ? room + young : room, allowed);
+        var most = Math.min(isBusy ? room + Math.min(room, SMALL) : room, allowed);
         heap.keepFree((int) (100 * least / (live + room)), (int) (100 * most / (live + most)));
         return room;
     }
