@@ -89,7 +89,10 @@ final class KeyMerge {
             return merged;
         }
         // The result shares the unchanged parts of the other object, which is mostly the newer one.
-        var after = theirs.covers(mine) ? there : there.merge(/* mine= */ theirs, here, /* theirs= */ mine);
+        var after =
+                theirs.covers(mine)
+                        ? there
+                        : there.merge(/* mine= */ theirs, here, /* theirs= */ mine);
         losing.ifPresent(writes -> writes.merged(key, here, after));
         return after.equals(there) ? merged : merged.with(key.type(), after);
     }

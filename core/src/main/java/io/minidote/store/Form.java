@@ -14,11 +14,6 @@ public interface Form<V> {
 
     V read(CausalReader in);
 
-    /// Writes a value again, for other numbers of replicas.
-    default void copy(CausalReader in, CausalWriter out) {
-        var _ = write(read(in), out);
-    }
-
     /// A number from 0 to 255 that a table keeps beside the bytes. It tells something about a value
     /// without decoding it.
     default int mark(V value) {

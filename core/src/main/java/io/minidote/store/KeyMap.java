@@ -4,7 +4,6 @@ import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
-import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -155,8 +154,6 @@ public interface KeyMap<V extends Weighed> extends Weighed {
     /// Changes the content of a bucket. Belongs to one thread.
     interface Editor<V extends Weighed> extends Weighed {
 
-        int NO_VALUE = -1;
-
         Optional<V> find(Bytes key);
 
         public void put(Bytes key, V value);
@@ -176,26 +173,9 @@ public interface KeyMap<V extends Weighed> extends Weighed {
                                     });
         }
 
-        /// The [mark][Form#mark] of a key's value; [#NO_VALUE] if there is no value, and 0 if it
-        /// has no mark or only [#find] can tell.
-        default int mark(Bytes key) {
-            return 0;
-        }
-
         /// The numbers that records have for replicas. A batch with these is loaded fastest.
         default ReplicaNumbers numbers() {
             return ReplicaNumbers.NONE;
-        }
-
-        /// The writer for the next [#write].
-        default CausalWriter value() {
-            throw new IllegalStateException("only a table has marks");
-        }
-
-        /// Replaces the value of a key that has a [#mark] by the bytes in [#value], which are as
-        /// the [Form] would write them.
-        default void write(Bytes key, int mark) {
-            throw new IllegalStateException("only a table has marks");
         }
 
         /// Adds the keys of a batch that are absent, as far as their values can stay bytes.

@@ -4,7 +4,6 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Invariant;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
-import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
 import java.lang.ref.WeakReference;
@@ -255,33 +254,8 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     }
 
     @Override
-    public int mark(Bytes key) {
-        locate(key);
-        var form = header.form();
-        if (form == Records.GONE) {
-            return key.length() <= Records.LONGEST_KEY ? NO_VALUE : 0;
-        }
-        return form == Records.BYTES && records.hasKey(header, key) ? header.mark() : 0;
-    }
-
-    @Override
     public ReplicaNumbers numbers() {
         return replicas;
-    }
-
-    @Override
-    public CausalWriter value() {
-        return value;
-    }
-
-    @Override
-    public void write(Bytes key, int mark) {
-        locate(key);
-        if (records.fits(key.length(), value.length())) {
-            writeBytes(key, mark);
-        } else {
-            putAlone(key, form.read(new CausalReader(value.toBytes(), replicas)));
-        }
     }
 
     @Override
@@ -302,10 +276,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         }
         for (var i = 0; i < batch.size(); i++) {
             var key = batch.key(i);
-            if (mark(key) == NO_VALUE) {
-                value.clear();
-                form.copy(batch.value(i), value);
-                write(key, batch.mark(i));
+            locate(key);
+            if (header.form() == Records.GONE) {
+                putAlone(key, form.read(batch.value(i)));
             } else {
                 left.accept(i);
             }

@@ -272,6 +272,7 @@ public final class Archive {
         return new Iterator<>() {
             private final Iterator<Bytes> chunks = SavedCodec.write(saved, this::writeEarly);
             private long workBegan = System.nanoTime();
+            private long worked = SnapshotPace.workNanos();
 
             @Override
             public boolean hasNext() {
@@ -294,11 +295,12 @@ public final class Archive {
 
             private void rest() {
                 // The work includes writing the chunk before.
-                pace.restAfter(System.nanoTime() - workBegan);
+                pace.restAfter(SnapshotPace.workNanos() - worked, System.nanoTime() - workBegan);
                 if (givesUp) {
                     throw new CancellationException();
                 }
                 workBegan = System.nanoTime();
+                worked = SnapshotPace.workNanos();
             }
         };
     }

@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import java.lang.management.ManagementFactory;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -17,15 +18,30 @@ final class SnapshotPace {
         urgent = new CountDownLatch(1);
     }
 
-    /// Ends the present rest, and allows no further one. A rest can be long: the work before it may
-    /// have included a slow write, or a pause of the process.
+    /// Ends the present rest, and allows no further one.
     void hurry() {
         urgent.countDown();
     }
 
-    void restAfter(long workNanos) {
+    /// The processor time of the calling thread; the time of a clock if the JVM does not measure
+    /// it.
+    static long workNanos() {
+        var threads = ManagementFactory.getThreadMXBean();
+        return threads.isCurrentThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled()
+                ? threads.getCurrentThreadCpuTime()
+                : System.nanoTime();
+    }
+
+    /// A wait for the disk or for a processor counts as rest. Otherwise a snapshot would take
+    /// minutes on a busy machine.
+    ///
+    /// @param passedNanos the work and its waits
+    void restAfter(long workNanos, long passedNanos) {
         try {
-            var _ = urgent.await(REST_TO_WORK * workNanos, TimeUnit.NANOSECONDS);
+            var _ =
+                    urgent.await(
+                            REST_TO_WORK * workNanos - (passedNanos - workNanos),
+                            TimeUnit.NANOSECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

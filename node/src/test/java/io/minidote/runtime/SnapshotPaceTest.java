@@ -7,13 +7,12 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class SnapshotPaceTest {
+    private static final long HOUR = Duration.ofHours(1).toNanos();
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private final SnapshotPace pace = new SnapshotPace();
 
     private Thread restAfterAnHour() {
-        return Thread.ofPlatform()
-                .daemon()
-                .start(() -> pace.restAfter(Duration.ofHours(1).toNanos()));
+        return Thread.ofPlatform().daemon().start(() -> pace.restAfter(HOUR, HOUR));
     }
 
     @Test
@@ -25,7 +24,7 @@ class SnapshotPaceTest {
     void aRestIsTwiceAsLongAsTheWork() {
         pace.relax();
         var began = System.nanoTime();
-        pace.restAfter(20_000_000);
+        pace.restAfter(20_000_000, 20_000_000);
         assertThat(System.nanoTime() - began).isGreaterThanOrEqualTo(40_000_000);
     }
 
@@ -37,5 +36,16 @@ class SnapshotPaceTest {
         pace.hurry();
         assertThat(resting.join(PATIENCE)).isTrue();
         assertThat(restAfterAnHour().join(PATIENCE)).isTrue();
+    }
+
+    @Test
+    void aWaitCountsAsRest() throws InterruptedException {
+        pace.relax();
+        assertThat(
+                        Thread.ofPlatform()
+                                .daemon()
+                                .start(() -> pace.restAfter(HOUR, 3 * HOUR))
+                                .join(PATIENCE))
+                .isTrue();
     }
 }

@@ -23,9 +23,9 @@ final class HeapRoom {
     private static final long ACTIVE = 16 << 20;
 
     /// Up to this size, more room costs little memory and saves many markings.
-private static final long SMALL = 128 << 20;
+    private static final long SMALL = 128 << 20;
 
-/// G1 frees the garbage that a marking has found within this number of young collections.
+    /// G1 frees the garbage that a marking has found within this number of young collections.
     private static final int COLLECTIONS_TO_FREE = 10;
 
     private static final int MOST_COMPACTIONS = 6;
@@ -222,10 +222,8 @@ private static final long SMALL = 128 << 20;
         }
         lowest = Math.min(lowest, content);
         live = isLoading || isFreed(total) ? lowest : Math.min(live, lowest);
-        var room =
-                Math.max(
-                        LEAST_ROOM + live / 32,
-                        Math.min(recent, young + live / (isLoading ? 2 : 4)));
+        var forOld = isLoading ? live / 2 : Math.min(live / 2, (live + SMALL) / 4);
+        var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + forOld));
         if (recent >= ACTIVE) {
             room = Math.max(room, live / 3); // a fuller heap would be marked at each collection
         }
