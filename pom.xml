@@ -56,8 +56,13 @@
         <maven.compiler.release>25</maven.compiler.release>
         <minidote.build>target</minidote.build>
         <minidote.jar>${project.build.directory}/${project.build.finalName}.jar</minidote.jar>
-        <!-- Most tests end before optimising pays: only the hottest code is optimised, in small units. -->
-        <test.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9 -XX:Tier4InvocationThreshold=60000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.compiler>
+        <!-- Quick tests end before optimising pays. In slow ones only the hottest code is optimised, in small units. -->
+        <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.compiler>
+        <test.optimiser>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9 -XX:Tier4InvocationThreshold=60000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.optimiser>
+        <!-- The JVMs of a module whose slow tests often wait, or mostly wait. Quick tests share one, because each JVM
+             loads and compiles all code again. -->
+        <test.few-forks>1</test.few-forks>
+        <test.many-forks>1</test.many-forks>
         <!-- mvn verify runs the quick tests, and -Pslow all others. -->
         <test.tags>!slow</test.tags>
         <format.phase>none</format.phase>
@@ -434,6 +439,9 @@
                             <arg>-J-XX:TieredStopAtLevel=1</arg>
                             <arg>-J-XX:+UseSerialGC</arg>
                             <arg>-J-Xms512m</arg>
+                            <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+                            <arg>-J-XX:+UseTransparentHugePages</arg>
+                            <arg>-J-Xlog:pagesize=off</arg>
                         </compilerArgs>
                     </configuration>
                     <executions>
@@ -569,6 +577,9 @@
             <properties>
                 <minidote.build>target/slow</minidote.build>
                 <test.tags>slow</test.tags>
+                <test.compiler>${test.optimiser}</test.compiler>
+                <test.few-forks>2</test.few-forks>
+                <test.many-forks>4</test.many-forks>
                 <format.phase>verify</format.phase>
             </properties>
             <build>
@@ -624,6 +635,9 @@
             </activation>
             <properties>
                 <test.tags/>
+                <test.compiler>${test.optimiser}</test.compiler>
+                <test.few-forks>2</test.few-forks>
+                <test.many-forks>4</test.many-forks>
             </properties>
         </profile>
         <profile>
@@ -631,6 +645,8 @@
             <id>long</id>
             <properties>
                 <test.compiler/>
+                <test.few-forks>2</test.few-forks>
+                <test.many-forks>4</test.many-forks>
                 <test.tags/>
             </properties>
             <build>

@@ -103,7 +103,7 @@
                 </executions>
                 <configuration>
                     <!-- Most of them wait for links, timeouts and disks most of the time. -->
-                    <forkCount>4</forkCount>
+                    <forkCount>${test.many-forks}</forkCount>
                     <!-- In this order short classes come last, so all forks end together. -->
                     <runOrder>reversealphabetical</runOrder>
                     <systemPropertyVariables>

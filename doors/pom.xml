@@ -13,7 +13,7 @@
     <description>How clients come in.</description>
 
     <properties>
-        <forkCount>2</forkCount>
+        <forkCount>${test.few-forks}</forkCount>
     </properties>
 
     <dependencies>

@@ -15,7 +15,7 @@
     <properties>
         <!-- These tests mostly wait, and end before the optimising compiler pays. -->
         <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-        <forkCount>2</forkCount>
+        <forkCount>${test.few-forks}</forkCount>
     </properties>
 
     <dependencies>

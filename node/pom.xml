@@ -67,7 +67,7 @@
                 <!-- Half of them wait for links and timeouts. -->
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <forkCount>4</forkCount>
+                    <forkCount>${test.many-forks}</forkCount>
                     <runOrder>alphabetical</runOrder>
                     <properties>
                         <!-- Only for the methods of classes with @Execution(CONCURRENT). -->

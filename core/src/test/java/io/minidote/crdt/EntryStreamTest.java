@@ -22,6 +22,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// A stream has the entries that were added and that no later deletion, trim or reset has seen.
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Test;
 /// A group gets each entry that is after its place, or that was not known when and where the group
 /// was created. A delivery of an entry includes the earlier entries of the same replica: they were
 /// all delivered before.
+@Tag("slow")
 class EntryStreamTest extends CrdtContract<EntryStream, StreamOperation, StreamEffect> {
 
     private static final List<Bytes> GROUPS = List.of(Bytes.of("g"), Bytes.of("h"));

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class GrowOnlyMapTest
         extends CrdtContract<GrowOnlyMap, Field.Change<?, ?, ?>, Field.Effect<?, ?, ?>> {
 

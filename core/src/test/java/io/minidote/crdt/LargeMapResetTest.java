@@ -16,11 +16,13 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.entries.ResetIndex;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The reset of a large map by its stamp has the result of one that names each field.
+@Tag("slow")
 class LargeMapResetTest {
 
     private static final ReplicaId A = new ReplicaId("a", 1);

@@ -8,10 +8,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Long histories give the same states and values as in release 4e3a289d, whose classes computed
 /// these checksums. Otherwise the digests in a mixed cluster would differ.
+@Tag("slow")
 class ReleasedStatesTest {
 
     private static <S extends Crdt<S, O, E>, O, E> long checksum(

@@ -29,8 +29,10 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ScoredSetTest extends CrdtContract<ScoredSet, Operation, Effect> {
 
     /// Whether the condition of an add held for a member, by the number of the add in the history.

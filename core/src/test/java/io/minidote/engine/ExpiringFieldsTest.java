@@ -17,9 +17,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Strings in maps that expire: as keys do, each by itself.
+@Tag("slow")
 class ExpiringFieldsTest {
 
     private static final int HISTORIES = Boolean.getBoolean("minidote.long") ? 200 : 30;

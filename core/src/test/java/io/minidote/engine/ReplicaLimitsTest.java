@@ -22,9 +22,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Full disks, limits, open transactions and what waits for stability.
+@Tag("slow")
 class ReplicaLimitsTest extends ReplicaScenario {
 
     @Test

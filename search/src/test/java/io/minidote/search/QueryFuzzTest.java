@@ -2,7 +2,9 @@ package io.minidote.search;
 
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 
+@Tag("slow")
 class QueryFuzzTest extends SearchFuzzing {
 
     @Override
