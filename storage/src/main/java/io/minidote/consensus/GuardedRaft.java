@@ -81,6 +81,7 @@ final class GuardedRaft implements Transport {
     private int ledTerm;
 
     private final LargeMessages largeMessages = new LargeMessages();
+    private final LateRefusals lateRefusals = new LateRefusals();
     private @Nullable Proposal proposal;
 
     /// The refusal of entries that is being handled.
@@ -240,6 +241,11 @@ final class GuardedRaft implements Transport {
 
     void receive(GroupMessage.Raft received) {
         var message = received.message();
+        if (message instanceof AppendEntriesFailureResponse response
+                && lateRefusals.includes(response)) {
+            return;
+        }
+        lateRefusals.received(message);
         largeMessages.received(message);
         if (message instanceof PreVoteRequest request && request.getTerm() < term()) {
             // Otherwise a voter with the higher term and one with the longer log refuse each other

@@ -232,7 +232,8 @@ final class RaftCodec {
                 .build();
     }
 
-    static RaftMessage notAppended(RaftEndpoint sender, int term, long index, long sequence) {
+    static AppendEntriesFailureResponse notAppended(
+            RaftEndpoint sender, int term, long index, long sequence) {
         return MODELS.createAppendEntriesFailureResponseBuilder()
                 .setGroupId(GROUP)
                 .setSender(sender)

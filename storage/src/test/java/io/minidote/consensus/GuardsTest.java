@@ -99,6 +99,28 @@ class GuardsTest implements Group.Host {
         assertThat(follower.hasStopped()).isFalse();
     }
 
+    @Test
+    void onlyARefusalOfAnEarlierRequestIsOvertaken() {
+        var lateRefusals = new LateRefusals();
+        lateRefusals.received(
+                RaftCodec.MODELS
+                        .createAppendEntriesSuccessResponseBuilder()
+                        .setGroupId(RaftCodec.GROUP)
+                        .setSender(B)
+                        .setTerm(2)
+                        .setLastLogIndex(9)
+                        .setFlowControlSequenceNumber(5)
+                        .build());
+
+        assertThat(lateRefusals.includes(RaftCodec.notAppended(B, 2, 10, 4))).isTrue();
+        assertThat(
+                        List.of(
+                                RaftCodec.notAppended(B, 2, 10, 6),
+                                RaftCodec.notAppended(B, 3, 10, 4),
+                                RaftCodec.notAppended(C, 2, 10, 4)))
+                .noneMatch(lateRefusals::includes);
+    }
+
     private static SeatStore withSnapshot(Seat seat, int term) {
         var store = new SeatStore(new ArrayDisk(), 1024, Groups.GROUP, seat);
         store.persistSnapshotChunk(
