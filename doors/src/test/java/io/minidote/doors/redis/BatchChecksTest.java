@@ -43,7 +43,7 @@ class BatchChecksTest extends OneDoor {
 
     private static final int KEYS = 60;
 
-    private final Replicas.Node node = Replicas.running("a").node("a");
+    private final DoorNode node = Replicas.running("a").node("a");
 
     private static String pick(Random random, List<String> all) {
         return all.get(random.nextInt(all.size()));

@@ -31,7 +31,7 @@ class ClientCommandsTest {
         return open(Replicas.running("a").node("a"));
     }
 
-    private static RedisDoor open(Replicas.Node node) throws IOException {
+    private static RedisDoor open(DoorNode node) throws IOException {
         return RedisDoor.open(OPTIONS, node, Admin.none(), NodeInfo.none());
     }
 

@@ -151,7 +151,7 @@ class KeyEventsTest {
                     "RENAME k k9",
                     "COPY k9 k8");
 
-    private static RedisDoor open(Replicas.Node node) throws IOException {
+    private static RedisDoor open(DoorNode node) throws IOException {
         return RedisDoor.open(RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none());
     }
 

@@ -67,7 +67,7 @@ class LayoutChangeTest extends OneDoor {
         return replies;
     }
 
-    private static List<String> ask(Replicas.Node node, String script) throws IOException {
+    private static List<String> ask(DoorNode node, String script) throws IOException {
         var replies = new ArrayList<String>();
         try (var door = open(node);
                 var client = client(door)) {

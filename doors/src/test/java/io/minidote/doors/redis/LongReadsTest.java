@@ -175,7 +175,7 @@ class LongReadsTest extends OneDoor {
                 .allMatch(line -> isLong(node, line));
     }
 
-    private static boolean isLong(Replicas.Node node, String line) {
+    private static boolean isLong(DoorNode node, String line) {
         var words = Stream.of(line.split(" ")).map(Bytes::of).toArray(Bytes[]::new);
         var door = new DoorContext(OPTIONS, node, Admin.none(), NodeInfo.none(), Commands.TABLE);
         var request = new Request(Databases.bucket(0), words, 0, door, Optional.empty());

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class ObjectWatchTest {
 
-    private static RedisDoor open(RedisDoorOptions options, Replicas.Node node) throws IOException {
+    private static RedisDoor open(RedisDoorOptions options, DoorNode node) throws IOException {
         return RedisDoor.open(options, node, Admin.none(), NodeInfo.none());
     }
 
-    private static RedisDoor open(Replicas.Node node) throws IOException {
+    private static RedisDoor open(DoorNode node) throws IOException {
         return open(RedisDoorOptions.at(0), node);
     }
 

@@ -22,11 +22,11 @@ abstract class OneDoor {
     static final RedisDoorOptions OPTIONS =
             RedisDoorOptions.at(0).withThreads(1).withChance(() -> 0);
 
-    static RedisDoor open(Replicas.Node node) throws IOException {
+    static RedisDoor open(DoorNode node) throws IOException {
         return open(OPTIONS, node);
     }
 
-    static RedisDoor open(RedisDoorOptions options, Replicas.Node node) throws IOException {
+    static RedisDoor open(RedisDoorOptions options, DoorNode node) throws IOException {
         return RedisDoor.open(options, node, Admin.none(), NodeInfo.none());
     }
 

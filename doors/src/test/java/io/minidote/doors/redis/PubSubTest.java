@@ -16,11 +16,11 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 class PubSubTest {
 
-    private static RedisDoor open(Replicas.Node node) throws IOException {
+    private static RedisDoor open(DoorNode node) throws IOException {
         return open(RedisDoorOptions.at(0), node);
     }
 
-    private static RedisDoor open(RedisDoorOptions options, Replicas.Node node) throws IOException {
+    private static RedisDoor open(RedisDoorOptions options, DoorNode node) throws IOException {
         return RedisDoor.open(options, node, Admin.none(), NodeInfo.none());
     }
 

@@ -46,7 +46,7 @@ class RecipeTest {
         }
     }
 
-    private static RedisDoor open(Replicas.Node node) throws IOException {
+    private static RedisDoor open(DoorNode node) throws IOException {
         return RedisDoor.open(RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none());
     }
 

@@ -45,7 +45,7 @@ class ScansTest {
         }
     }
 
-    private static RedisDoor open(Replicas.Node node) throws IOException {
+    private static RedisDoor open(DoorNode node) throws IOException {
         return RedisDoor.open(RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none());
     }
 

@@ -203,7 +203,7 @@ class ScriptsTest {
         }
     }
 
-    private static RedisDoor open(Replicas.Node node) throws java.io.IOException {
+    private static RedisDoor open(DoorNode node) throws java.io.IOException {
         return RedisDoor.open(RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none());
     }
 }

@@ -24,8 +24,8 @@ final class TwoMembers implements AutoCloseable {
     }
 
     private final Replicas replicas = Replicas.running(Layout.TINY, "a", "b");
-    private final Replicas.Node a = replicas.node("a");
-    private final Replicas.Node b = replicas.node("b");
+    private final DoorNode a = replicas.node("a");
+    private final DoorNode b = replicas.node("b");
     private final RedisDoor first = open(a);
     private final RedisDoor second = open(b);
 
@@ -35,7 +35,7 @@ final class TwoMembers implements AutoCloseable {
                         () -> replicas.tick(Instant.now()), 1, 1, TimeUnit.MILLISECONDS);
     }
 
-    private static RedisDoor open(Replicas.Node node) throws IOException {
+    private static RedisDoor open(DoorNode node) throws IOException {
         return RedisDoor.open(RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none());
     }
 

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class UpdateBatchTest {
 
-    private final Replicas.Node node = Replicas.running("a").node("a");
+    private final DoorNode node = Replicas.running("a").node("a");
 
-    private static RedisDoor open(Replicas.Node node) throws IOException {
+    private static RedisDoor open(DoorNode node) throws IOException {
         return RedisDoor.open(OneDoor.OPTIONS, node, Admin.none(), NodeInfo.none());
     }
 

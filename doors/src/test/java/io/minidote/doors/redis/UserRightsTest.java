@@ -26,7 +26,7 @@ class UserRightsTest {
 
     private static final String NO_KEY = "-NOPERM No permissions to access a key";
 
-    private static RedisDoor open(Replicas.Node node) throws IOException {
+    private static RedisDoor open(DoorNode node) throws IOException {
         return RedisDoor.open(RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none());
     }
 
