@@ -71,10 +71,13 @@ public record StrongStatus(
         }
     }
 
-    /// Whether a leader is known, and a majority of the voters is reachable.
+    /// Whether a leader is known, a majority of the voters is reachable, and the group needs no
+    /// operator.
     public boolean hasQuorum() {
-        return group.filter(it ->
-                        it.leader().isPresent() && 2 * reachable > it.effectiveVoters().size())
-                .isPresent();
+        return advice.isEmpty()
+                && group.filter(it ->
+                                it.leader().isPresent()
+                                        && 2 * reachable > it.effectiveVoters().size())
+                        .isPresent();
     }
 }

@@ -1,6 +1,5 @@
 package io.minidote.strong;
 
-import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Action;
 import java.time.Instant;
@@ -8,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Notices that a group can't elect a leader without an operator, and words the remedy.
+/// Notices that a group can't continue without an operator, and words the remedy.
 final class Deadlock {
     /// The greetings within which newer voters become known: from other members, or after a start
     /// from the first commit.
@@ -21,8 +20,10 @@ final class Deadlock {
 
     private final Host host;
     private final Quorum quorum;
+    private final LostEntries lostEntries;
 
-    /// The start of the time without a reachable leader; null while there is one.
+    /// The start of the time without a reachable leader that can have a majority; null while there
+    /// is one.
     private @Nullable Instant leaderless;
 
     /// The latest time at which a member was unreachable, or there was a leader.
@@ -30,21 +31,24 @@ final class Deadlock {
 
     private boolean isNoted;
 
-    Deadlock(Host host, Quorum quorum) {
+    Deadlock(Host host, Quorum quorum, LostEntries lostEntries) {
         this.host = host;
         this.quorum = quorum;
+        this.lostEntries = lostEntries;
     }
 
     void step() {
-        if (quorum.status.leader().filter(quorum.routes::reaches).isPresent() && !quorum.isLost()) {
+        if (quorum.status.leader().filter(quorum.routes::reaches).isPresent()
+                && !quorum.isLost()
+                && !isHalfForgotten()) {
             leaderless = null;
-            isNoted = false;
-            return;
+            isNoted &= lostEntries.exist();
+        } else {
+            if (leaderless == null || !unreachable().isEmpty()) {
+                incomplete = host.now();
+            }
+            leaderless = leaderless == null ? host.now() : leaderless;
         }
-        if (leaderless == null || !unreachable().isEmpty()) {
-            incomplete = host.now();
-        }
-        leaderless = leaderless == null ? host.now() : leaderless;
         var advice = advice();
         if (advice.isPresent() && !isNoted) {
             isNoted = true;
@@ -54,35 +58,46 @@ final class Deadlock {
 
     /// The cause and the remedy, if waiting won't help.
     Optional<String> advice() {
+        if (lostEntries.exist()) {
+            return withRemedy(
+                    "the newest strong writes need data that no reachable member has",
+                    lostEntries.areCutOff() ? List.of() : unreachable());
+        }
         if (leaderless == null) {
             return Optional.empty();
         }
         var membership = host.state().membership();
         var voters = quorum.status.effectiveVoters();
-        var forgotten = voters.stream().filter(membership::isForgotten).toList();
         var expectsNews = membership.remaining().size() > 1 || voters.contains(host.self());
-        if (!forgotten.isEmpty()
-                && 2 * forgotten.size() >= voters.size()
-                && (!expectsNews || hasLasted(leaderless, FOR_NEWS))) {
+        if (isHalfForgotten() && (!expectsNews || host.hasLasted(leaderless, FOR_NEWS))) {
+            var forgotten = voters.stream().filter(membership::isForgotten).toList();
             var cause = "no majority is left without the forgotten voters " + names(forgotten);
-            var absent = unreachable();
-            // They may have a group with newer voters.
-            return Optional.of(
-                    absent.isEmpty()
-                            ? cause + ": " + RESTART
-                            : "%s: bring back %s, or stop them and %s"
-                                    .formatted(cause, names(absent), RESTART));
+            // Unreachable members may have a group with newer voters.
+            return withRemedy(cause, unreachable());
         }
-        return hasLasted(incomplete, FOR_ELECTION)
+        return host.hasLasted(incomplete, FOR_ELECTION)
                 ? Optional.of(
                         "all members are reachable, but they elect no leader: if voters have lost log/strong.raft, "
                                 + RESTART)
                 : Optional.empty();
     }
 
-    private boolean hasLasted(Instant since, int greetings) {
-        var time = Durations.times(host.settings().limits().helloEvery(), greetings);
-        return !host.now().isBefore(since.plus(time));
+    /// Forgotten voters may still run. Then their leader stays, but it proposes nothing.
+    private boolean isHalfForgotten() {
+        var voters = quorum.status.effectiveVoters();
+        var forgotten = 0;
+        for (var voter : voters) {
+            forgotten += host.state().membership().isForgotten(voter) ? 1 : 0;
+        }
+        return forgotten > 0 && 2 * forgotten >= voters.size();
+    }
+
+    private static Optional<String> withRemedy(String cause, List<ReplicaId> absent) {
+        return Optional.of(
+                absent.isEmpty()
+                        ? cause + ": " + RESTART
+                        : "%s: bring back %s, or stop them and %s"
+                                .formatted(cause, names(absent), RESTART));
     }
 
     private List<ReplicaId> unreachable() {

@@ -1,7 +1,6 @@
 package io.minidote.strong;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import java.time.Instant;
@@ -68,8 +67,7 @@ final class GroupRoutes {
     }
 
     private boolean isWithin(Route route, int greetings) {
-        var time = Durations.times(host.settings().limits().helloEvery(), greetings);
-        return host.now().isBefore(route.heard().plus(time));
+        return !host.hasLasted(route.heard(), greetings);
     }
 
     /// A route precedes the link: a member that sends checks does not hear this replica.

@@ -93,6 +93,12 @@ public final class Host {
         return context.steadyTime;
     }
 
+    /// Whether the time of a number of greetings has passed since a moment.
+    boolean hasLasted(Instant since, int greetings) {
+        var time = Durations.times(context.settings.limits().helloEvery(), greetings);
+        return !now().isBefore(since.plus(time));
+    }
+
     /// The time of the first call of this method after the latest change of the rules.
     Instant rulesChanged() {
         if (version != context.state.strong().version()) {

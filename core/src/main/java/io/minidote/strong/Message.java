@@ -21,6 +21,7 @@ sealed interface Message {
     int RELAYED = 6;
     int ROUTE_CHECK = 7;
     int CONSENSUS = 8;
+    int LOST = 9;
 
     /// Calls with consecutive numbers.
     ///
@@ -62,6 +63,9 @@ sealed interface Message {
     /// A message of the consensus library.
     record Consensus(Bytes message) implements Message {}
 
+    /// The leader finds these events at no member: see [LostEntries].
+    record Lost(VectorClock events) implements Message {}
+
     default Bytes bytes() {
         var out = new CausalWriter();
         write(out);
@@ -97,6 +101,10 @@ sealed interface Message {
             case Has(var clock) -> {
                 out.writeByte(HAS);
                 out.writeClock(clock);
+            }
+            case Lost(var events) -> {
+                out.writeByte(LOST);
+                out.writeClock(events);
             }
             case Leaving() -> out.writeByte(LEAVING);
             case Relayed(var from, var to, var relays, var message) -> {
@@ -145,6 +153,7 @@ sealed interface Message {
             case OFFER -> new Offer(in.readBytes());
             case CONFIRM -> new Confirm(in.readClock());
             case HAS -> new Has(in.readClock());
+            case LOST -> new Lost(in.readClock());
             case LEAVING -> new Leaving();
             case ROUTE_CHECK -> new RouteCheck(in.readBoolean());
             case CONSENSUS -> new Consensus(in.readBytes());

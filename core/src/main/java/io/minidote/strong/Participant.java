@@ -30,6 +30,7 @@ public final class Participant {
     private final Host host;
     private final ReplicaId group;
     private final Quorum quorum;
+    private final LostEntries lostEntries;
     private final Deadlock deadlock;
     private final OwnCalls own;
     private final GroupTime time;
@@ -58,7 +59,8 @@ public final class Participant {
         this.host = host;
         this.group = group;
         quorum = new Quorum(host, group);
-        deadlock = new Deadlock(host, quorum);
+        lostEntries = new LostEntries(host, quorum);
+        deadlock = new Deadlock(host, quorum, lostEntries);
         own = new OwnCalls(host, group);
         time = new GroupTime(host, quorum);
     }
@@ -105,7 +107,7 @@ public final class Participant {
     public Optional<Response> refusal() {
         return quorum.isLost()
                 ? Optional.of(new Response.NoQuorum(advised(quorum.trouble())))
-                : Optional.empty();
+                : advice().map(Response.NoQuorum::new);
     }
 
     /// @param answer gets the result, or a [Response]
@@ -201,6 +203,7 @@ public final class Participant {
             case Message.Turn(var base) -> turns.put(from, base);
             case Message.Confirm(var clock) -> questions.put(from, clock);
             case Message.Has(var clock) -> quorum.told(from, clock);
+            case Message.Lost(var events) -> lostEntries.told(events);
             case Message.Leaving() -> leaving.put(from, host.now().plus(host.timeout));
         }
     }
@@ -248,6 +251,7 @@ public final class Participant {
     /// Runs the calls that this replica has to run.
     public void step() {
         quorum.routes.step(quorum::needs);
+        lostEntries.step(needed(), leader != null);
         deadlock.step();
         own.giveUp(host.now(), this::trouble);
         turns.entrySet().removeIf(turn -> takeTurn(turn.getKey(), turn.getValue()));
@@ -260,6 +264,18 @@ public final class Participant {
                 leader.step();
             }
         }
+    }
+
+    /// The events that the next delivery of an entry waits for.
+    private VectorClock needed() {
+        if (counter() < released) {
+            return VectorClock.EMPTY.with(group, released);
+        }
+        if (committed.isEmpty()) {
+            return VectorClock.EMPTY;
+        }
+        var next = committed.firstEntry().getValue();
+        return counter() < next.base() ? next.after().with(group, next.base()) : next.after();
     }
 
     private String trouble() {

@@ -123,6 +123,10 @@ class StrongRoutesTest extends StrongScenario {
         assertThat(a.update(a.view.clock(), count("s:n")))
                 .isEqualTo(new Response.NoQuorum("1 of 3 voters reachable; " + advice));
 
+        assertThat(d.update(d.view.clock(), count("s:n")))
+                .as("at a member that still reaches the leader")
+                .isEqualTo(new Response.NoQuorum(advice));
+
         cluster.isolate("d");
         pass(5_000);
         assertThat(status(a).strong().advice().orElseThrow())

@@ -12,6 +12,7 @@ import io.minidote.fuzz.FuzzTarget;
 import io.minidote.replica.Response;
 import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Announcement;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,31 +64,41 @@ class StrongFuzzTest extends FuzzTarget {
                                 new Response.Refused("no"),
                                 new Response.OutOfMemory(9, 8),
                                 new Response.NoRoom()));
-        return Map.of(
-                "entry",
-                entry.toArray(),
-                "answers",
-                answers.announcement().text().toArray(),
-                "calls",
-                new Message.Calls(
-                                PROCESS, clock, 2, 3, List.of(Optional.of(text), Optional.empty()))
-                        .bytes()
-                        .toArray(),
-                "turn",
-                new Message.Turn(4).bytes().toArray(),
-                "offer",
-                new Message.Offer(entry).bytes().toArray(),
-                "confirm",
-                new Message.Confirm(clock).bytes().toArray(),
-                "has",
-                new Message.Has(clock).bytes().toArray(),
-                "probe",
-                new Message.Relayed(GROUP, GROUP, 1, new Message.RouteCheck(true))
-                        .bytes()
-                        .toArray(),
-                "consensus",
-                new Message.Relayed(GROUP, GROUP, 0, new Message.Consensus(text)).bytes().toArray(),
-                "leaving",
-                new Message.Leaving().bytes().toArray());
+        var seeds =
+                new HashMap<>(
+                        Map.of(
+                                "entry",
+                                entry.toArray(),
+                                "answers",
+                                answers.announcement().text().toArray(),
+                                "calls",
+                                new Message.Calls(
+                                                PROCESS,
+                                                clock,
+                                                2,
+                                                3,
+                                                List.of(Optional.of(text), Optional.empty()))
+                                        .bytes()
+                                        .toArray(),
+                                "turn",
+                                new Message.Turn(4).bytes().toArray(),
+                                "offer",
+                                new Message.Offer(entry).bytes().toArray(),
+                                "confirm",
+                                new Message.Confirm(clock).bytes().toArray(),
+                                "has",
+                                new Message.Has(clock).bytes().toArray(),
+                                "probe",
+                                new Message.Relayed(GROUP, GROUP, 1, new Message.RouteCheck(true))
+                                        .bytes()
+                                        .toArray(),
+                                "consensus",
+                                new Message.Relayed(GROUP, GROUP, 0, new Message.Consensus(text))
+                                        .bytes()
+                                        .toArray(),
+                                "leaving",
+                                new Message.Leaving().bytes().toArray()));
+        seeds.put("lost", new Message.Lost(clock).bytes().toArray());
+        return seeds;
     }
 }

@@ -188,7 +188,7 @@ final class NodeMetrics implements MultiCollector {
                 strong.rules().stream().filter(rule -> !rule.isInForce()).count());
         metrics.gauge(
                 "minidote_strong_quorum",
-                "1 while this node knows a leader and reaches a majority of the voters, else 0.",
+                "1 while this node knows a leader, reaches a majority of the voters, and advises no restart, else 0.",
                 strong.hasQuorum());
         metrics.gauge(
                 "minidote_strong_leader",
