@@ -4,10 +4,13 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.GroupStatus;
+import io.minidote.replica.StrongStatus;
 import io.minidote.sim.checker.Event;
 import io.minidote.state.StrongFact;
 import io.minidote.state.StrongKeys;
 import io.minidote.transaction.Transaction;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +34,16 @@ final class Groups {
 
     /// The latest status of each replica. It may have a change that an earlier leader has begun.
     private final Map<ReplicaId, GroupStatus> known = new TreeMap<>();
+
+    /// For each group, the sets of voters of which a majority had the data of an entry. Each has
+    /// the last counter of these entries.
+    private final Map<ReplicaId, Map<Set<ReplicaId>, Long>> keepers = new TreeMap<>();
+
+    /// The last committed counter of each group.
+    private final Map<ReplicaId, Long> committed = new TreeMap<>();
+
+    /// For each group, the replicas whose status has advised its restart.
+    private final Map<ReplicaId, Set<ReplicaId>> advisers = new TreeMap<>();
 
     private final Map<ReplicaId, String> eras = new TreeMap<>();
     private VectorClock logged = VectorClock.EMPTY;
@@ -77,6 +90,43 @@ final class Groups {
                 .filter(voters -> !voters.isEmpty())
                 .anyMatch(voters ->
                         2 * voters.stream().filter(members::contains).count() <= voters.size());
+    }
+
+    /// A replica with this status has proposed or released the entries up to a counter.
+    void reliedOn(GroupStatus status, long upTo) {
+        keepers.computeIfAbsent(status.group(), _ -> new LinkedHashMap<>())
+                .merge(status.voters(), upTo, Math::max);
+    }
+
+    void committed(ReplicaId group, long upTo) {
+        committed.merge(group, upTo, Math::max);
+    }
+
+    /// Whether the members lack a committed entry, and a majority of the voters that kept its data
+    /// is gone.
+    ///
+    /// @param delivered the highest counter of the group at a member
+    boolean hasLostKeepers(ReplicaId group, Set<ReplicaId> members, long delivered) {
+        return committed.getOrDefault(group, 0L) > delivered
+                && keepers.getOrDefault(group, Map.of()).entrySet().stream()
+                        .filter(kept -> kept.getValue() > delivered)
+                        .map(Map.Entry::getKey)
+                        .anyMatch(voters ->
+                                2 * voters.stream().filter(members::contains).count()
+                                        < voters.size());
+    }
+
+    void measured(ReplicaId at, StrongStatus status) {
+        if (status.advice().isPresent()) {
+            advisers.computeIfAbsent(status.group().orElseThrow().group(), _ -> new TreeSet<>())
+                    .add(at);
+        }
+    }
+
+    /// The members that have not advised a restart of a group.
+    List<ReplicaId> withoutAdvice(ReplicaId group, Set<ReplicaId> members) {
+        var advising = advisers.getOrDefault(group, Set.of());
+        return members.stream().filter(member -> !advising.contains(member)).toList();
     }
 
     void lostDisk(ReplicaId replica) {

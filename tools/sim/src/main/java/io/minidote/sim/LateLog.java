@@ -2,7 +2,6 @@ package io.minidote.sim;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
 import io.minidote.replica.GroupPlan;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
@@ -29,10 +28,17 @@ final class LateLog {
     /// The entries that count and are not released, by their last counter.
     private final NavigableMap<Long, Bytes> entries = new TreeMap<>();
 
+    /// The last entry that counts. After its release it is repeated only once the faults have
+    /// stopped.
+    private Optional<Bytes> newest = Optional.empty();
+
     private long last;
     private long term;
-    private boolean hasReplacedMajority;
     private ReplicaId leader;
+
+    /// A leader without a majority steps down only once the faults have stopped.
+    private boolean isLed = true;
+
     private final SortedSet<ReplicaId> voters = new TreeSet<>();
 
     LateLog(Run run, Chance chance, Subject.Maker maker, GroupPlan plan) {
@@ -54,7 +60,9 @@ final class LateLog {
         nodes.values()
                 .removeIf(node -> node.plan().filter(plan -> plan.group().equals(group)).isEmpty());
         var running = voters.stream().filter(nodes::containsKey).toList();
-        if (2 * running.size() > voters.size()) {
+        var hasMajority = 2 * running.size() > voters.size();
+        isLed = hasMajority || !run.isCalm;
+        if (hasMajority) {
             if (!running.contains(leader) || chance.percent(12)) {
                 leader = chance.pick(running);
                 term++;
@@ -65,23 +73,23 @@ final class LateLog {
             if (chance.percent(50)) {
                 node.tell(new Input.GroupChanged(status(replica)));
                 entries.values().forEach(entry -> tell(replica, entry));
+                if (run.isCalm && entries.isEmpty() && node.counter(group) < last) {
+                    newest.ifPresent(entry -> tell(replica, entry));
+                }
             }
         });
     }
 
     private GroupStatus status(ReplicaId at) {
-        return new GroupStatus(group, term, Optional.of(leader), voters, at.equals(leader));
-    }
-
-    /// Whether it has replaced half of its voters at once, and a replica with this clock lacks an
-    /// entry. Only those voters may have had the entry or its dependencies.
-    boolean hasLostEntries(VectorClock clock) {
-        return hasReplacedMajority && clock.get(group) < last;
+        return new GroupStatus(
+                group,
+                term,
+                Optional.of(leader).filter(_ -> isLed),
+                voters,
+                isLed && at.equals(leader));
     }
 
     private void follow(GroupPlan plan) {
-        hasReplacedMajority |=
-                2 * voters.stream().filter(plan.members()::contains).count() <= voters.size();
         plan.reachable().stream().filter(_ -> voters.size() < VOTERS).forEach(voters::add);
         if (voters.stream().anyMatch(plan.members()::contains)) {
             voters.retainAll(plan.members());
@@ -105,6 +113,7 @@ final class LateLog {
         }
         last = next;
         entries.put(last, entry);
+        newest = Optional.of(entry);
         voters.stream().filter(_ -> chance.percent(80)).forEach(voter -> tell(voter, entry));
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
@@ -8,6 +9,7 @@ import io.minidote.consensus.Group;
 import io.minidote.consensus.GroupOptions;
 import io.minidote.replica.Action;
 import io.minidote.replica.GroupPlan;
+import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Decision;
 import io.minidote.storage.Disk;
@@ -29,6 +31,9 @@ final class NodeGroup implements Group.Host {
     private final Chance chance;
     private final Group library;
     private Optional<GroupPlan> plan = Optional.empty();
+
+    /// The latest status that the replica has been stepped with.
+    private Optional<GroupStatus> status = Optional.empty();
 
     NodeGroup(SimulatedNode node, RunningNode life, Subject.Maker maker, Disk disk, long seed) {
         this.node = node;
@@ -52,7 +57,28 @@ final class NodeGroup implements Group.Host {
         return plan.filter(_ -> node.isRunning(life));
     }
 
+    /// Sees each input before the replica.
+    void note(Input input) {
+        if (input instanceof Input.GroupChanged(var next)) {
+            status = Optional.of(next);
+        } else if (input instanceof Input.Committed(var group, var entry)) {
+            run.groups.committed(group, last(entry));
+        }
+    }
+
+    /// An entry begins with the group's counters before and after it.
+    private static long last(Bytes entry) {
+        var in = new ByteReader(entry);
+        var _ = in.readVarint();
+        return in.readVarint();
+    }
+
     void perform(Action.ToGroup action) throws IOException {
+        if (action instanceof Action.Propose(_, var entry)) {
+            status.ifPresent(it -> run.groups.reliedOn(it, last(entry)));
+        } else if (action instanceof Action.ReleaseEntries(_, var upTo)) {
+            status.ifPresent(it -> run.groups.reliedOn(it, upTo));
+        }
         if (run.setup.engine() == Groups.Engine.LIBRARY) {
             library.perform(action);
             return;
@@ -118,16 +144,21 @@ final class NodeGroup implements Group.Host {
 
     @Override
     public void tell(Input.OfGroup input) {
-        if (input instanceof Input.GroupChanged(var status)) {
-            run.trace.step(node.name(), "learns", status, status.term());
-            run.groups.reported(node.self(), status);
+        if (input instanceof Input.GroupChanged(var next)) {
+            run.trace.step(node.name(), "learns", next, next.term());
+            run.groups.reported(node.self(), next);
         }
         life.take(input);
     }
 
     @Override
     public boolean hasBegun(ReplicaId group) {
-        return life.published().clock().get(group) > 0;
+        return counter(group) > 0;
+    }
+
+    /// The last counter of a group on this node's disk.
+    long counter(ReplicaId group) {
+        return life.published().clock().get(group);
     }
 
     @Override

@@ -35,6 +35,8 @@ final class Run {
     void tell(Event event) {
         if (event instanceof Event.Lost(var replica, _)) {
             groups.lostDisk(replica);
+        } else if (event instanceof Event.Measured measured) {
+            groups.measured(measured.at(), measured.status().strong());
         }
         hasFaultyMember |= event instanceof Event.TurnedFaulty;
         for (var checker : checkers) {

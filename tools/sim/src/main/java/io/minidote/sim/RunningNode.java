@@ -1,28 +1,22 @@
 package io.minidote.sim;
 
 import io.minidote.base.Invariant;
-import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.StateChunks;
 import io.minidote.engine.UpdateFailed;
-import io.minidote.eviction.Eviction;
 import io.minidote.membership.Release;
-import io.minidote.membership.Seeds;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.CopyRule;
-import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.WatchEvent;
-import io.minidote.replica.WatchLimits;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.NothingUntold;
-import io.minidote.state.DedupWindow;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.storage.Disk;
@@ -60,26 +54,6 @@ final class RunningNode {
 
     /// Probability of a request for the status after a step, in percent.
     private static final int PROBES = 20;
-
-    private static final ExchangeLimits LIMITS =
-            new ExchangeLimits(
-                    2_048,
-                    2_048,
-                    6_000,
-                    4_096,
-                    4_096,
-                    1_024,
-                    2,
-                    Duration.ofMillis(30),
-                    Duration.ofMillis(100),
-                    Duration.ofMillis(150));
-
-    /// Longer than any jump of a clock and larger than any run, so every retry is recognised.
-    private static final ExpirySettings EXPIRING = new ExpirySettings(Duration.ofMillis(40), 2);
-
-    private static final DedupWindow DEDUP = new DedupWindow(Duration.ofDays(10_000), 100_000);
-
-    private static final WatchLimits WATCHES = new WatchLimits(10, 4_000);
 
     private record RequestNumber(long value) implements CallId {}
 
@@ -200,26 +174,7 @@ final class RunningNode {
         if (stored.isPresent()) {
             node.run().tally.add(Count.STARTED_FROM_SNAPSHOT);
         }
-        var settings =
-                new Settings(
-                        node.peers(),
-                        Seeds.NONE,
-                        node.startedOver(),
-                        freshCluster,
-                        LIMITS,
-                        Duration.ofSeconds(60),
-                        5,
-                        5,
-                        2,
-                        Duration.ofSeconds(1),
-                        node.memory(),
-                        DEDUP,
-                        WATCHES,
-                        EXPIRING,
-                        node.release(),
-                        node.run().has(Feature.EVICTION)
-                                ? CacheClient.eviction(salt)
-                                : new Eviction());
+        var settings = SmallSettings.of(node, freshCluster, salt);
         var subject = maker.make(node.self(), settings, node.altered(saved));
         var heads = new HashMap<>(saved.heads());
         var log =
@@ -388,6 +343,7 @@ final class RunningNode {
             inputs.add(new Input.Inspect(Probe.PROBE));
         }
         door.ifPresent(open -> inputs.forEach(open::note));
+        group.ifPresent(joined -> inputs.forEach(joined::note));
         comparisons.deliver(inputs);
         if (updates > 1) {
             run.tally.add(Count.SEVERAL_UPDATES_IN_A_BATCH);
@@ -416,14 +372,14 @@ final class RunningNode {
         }
     }
 
-    private static boolean fills(List<Action> actions, long room) {
+    private boolean fills(List<Action> actions, long room) {
         var taken = 0L;
         for (var action : actions) {
             if (action instanceof Action.Append(var frame)) {
                 taken += frame.bytes().length() + FRAME_OVERHEAD;
             }
         }
-        return taken > 0 && taken + LIMITS.transactionBytes() + FRAME_OVERHEAD > room;
+        return taken > 0 && taken + settings.limits().transactionBytes() + FRAME_OVERHEAD > room;
     }
 
     private void carryOut(List<Action> actions) {

@@ -28,7 +28,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -38,9 +37,6 @@ import java.util.function.UnaryOperator;
 final class SimulatedNode {
 
     private static final long TICK_MICROS = 20_000;
-
-    /// Minimum bytes of a segment's header.
-    private static final int SEGMENT_HEADER = 56;
 
     private final String name;
     private List<String> peers;
@@ -391,7 +387,7 @@ final class SimulatedNode {
     /// Replaces the disk by another one, with any content. Like a moved data directory, it belongs
     /// to a new replica.
     void putIn(SimulatedDisk other) {
-        countLosses();
+        DiskFaults.count(disk, run.tally);
         disk = other;
         seenDisk = maker.disk(disk);
         self = maker.identity(name, chance.seed());
@@ -465,37 +461,16 @@ final class SimulatedNode {
         }
     }
 
-    /// Changes one bit that is known to be on the disk for certain: in a snapshot, in a finished
-    /// segment, or in the header of the last segment. The node is down.
+    /// Changes one bit on the disk. The node is down.
     void damage(Chance from) {
-        var files = disk.sizes();
-        files.keySet().removeIf(name -> !name.endsWith(".log") && !name.endsWith(".snap"));
-        if (files.isEmpty()) {
-            return;
-        }
-        files.computeIfPresent(lastSegment(files.keySet()), (_, _) -> SEGMENT_HEADER);
-        var file = from.pick(List.copyOf(files.entrySet()));
-        var name = file.getKey();
-        disk.flip(name, from.below(file.getValue()), from.below(8));
-        damaged = true;
-        hasServed = false;
-        run.tally.add(Count.DISK_DAMAGED);
-        trace("is damaged", name, 0);
-        run.tell(new Event.Damaged(self, disk.path(name)));
-    }
-
-    private static String lastSegment(Set<String> files) {
-        return files.stream().filter(name -> name.endsWith(".log")).reduce("", (_, last) -> last);
-    }
-
-    /// Adds what the disk did to the run's counts.
-    void countLosses() {
-        var counts = disk.counts();
-        run.tally.add(Count.SECTORS_LOST, counts.sectorsLost());
-        run.tally.add(Count.SECTORS_TORN, counts.sectorsTorn());
-        run.tally.add(Count.NAMES_LOST, counts.namesLost());
-        run.tally.add(Count.SYNC_FAILED, counts.failedSyncs());
-        run.tally.add(Count.WRITE_FAILED, counts.failedWrites());
+        DiskFaults.flipBit(disk, from)
+                .ifPresent(file -> {
+                    damaged = true;
+                    hasServed = false;
+                    run.tally.add(Count.DISK_DAMAGED);
+                    trace("is damaged", file, 0);
+                    run.tell(new Event.Damaged(self, disk.path(file)));
+                });
     }
 
     // ---- what reaches it -----------------------------------------------------------------------

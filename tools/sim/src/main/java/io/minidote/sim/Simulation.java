@@ -146,7 +146,7 @@ public final class Simulation {
         } catch (RuntimeException broken) {
             failure = Optional.of(failure(NO_PROMISE, broken));
         }
-        nodes.forEach(SimulatedNode::countLosses);
+        nodes.forEach(node -> DiskFaults.count(node.disk(), run.tally));
         run.addChecks();
         return new SimulationResult(options, run.tally, failure, run.trace.hash(), events);
     }

@@ -121,12 +121,8 @@ final class StrongOperator {
                             Asker.NOBODY);
                 }
             }
-        } else if (++rounds % patience(node, members) == 0) {
-            node.published()
-                    .strong()
-                    .group()
-                    .ifPresent(group ->
-                            run.tell(new Event.GroupStuck(group, isExcused(group, node, members))));
+        } else if (++rounds == PATIENCE || needsRestart(node, members)) {
+            node.published().strong().group().ifPresent(group -> run.tell(stuck(group, members)));
             rounds = 0;
             restart(node);
             isDone = isChain;
@@ -137,20 +133,30 @@ final class StrongOperator {
         }
     }
 
-    private boolean isExcused(ReplicaId group, SimulatedNode node, Set<ReplicaId> members) {
-        var log = run.groups.lateLogs.get(group);
-        return run.groups.hasLostMajority(group, members)
-                || log != null && log.hasLostEntries(node.published().clock());
+    /// In a chain a member can't know the data of all others, so it may have no advice.
+    private Event.GroupStuck stuck(ReplicaId group, Set<ReplicaId> members) {
+        var delivered =
+                nodes.stream()
+                        .mapToLong(node -> node.published().clock().get(group))
+                        .max()
+                        .orElse(0);
+        return new Event.GroupStuck(
+                group,
+                run.groups.hasLostMajority(group, members)
+                        || run.groups.hasLostKeepers(group, members, delivered),
+                isChain ? List.of() : run.groups.withoutAdvice(group, members));
     }
 
-    /// A group without a majority is excused anyway, so a long wait for it would test nothing.
-    private int patience(SimulatedNode node, Set<ReplicaId> members) {
-        var isLost =
-                node.published()
+    /// Whether all members rightly advise a restart. A longer wait would test nothing.
+    private boolean needsRestart(SimulatedNode node, Set<ReplicaId> members) {
+        return run.is(Setup.Kind.DRAWN)
+                && rounds >= PATIENCE / 10
+                && node.published()
                         .strong()
                         .group()
-                        .filter(group -> run.groups.hasLostMajority(group, members));
-        return isLost.isPresent() && run.is(Setup.Kind.DRAWN) ? PATIENCE / 10 : PATIENCE;
+                        .map(group -> stuck(group, members))
+                        .filter(it -> it.isExcused() && it.withoutAdvice().isEmpty())
+                        .isPresent();
     }
 
     /// A strong call waits for the updates that it depends on, and those may queue on a slow link,

@@ -1,9 +1,13 @@
 package io.minidote.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.GroupStatus;
+import io.minidote.replica.StrongStatus;
+import io.minidote.sim.checker.Checkers;
+import io.minidote.sim.checker.Event;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -28,18 +32,37 @@ class StuckGroupTest {
         assertThat(groups.hasLostMajority(GROUP, replicas("ac"))).isTrue();
     }
 
+    @Test
+    void formerVotersCountOnlyForACommittedEntryThatNoMemberHas() {
+        groups.reliedOn(status("abc", ""), 7);
+        assertThat(groups.hasLostKeepers(GROUP, replicas("cd"), 5)).isFalse();
+
+        groups.committed(GROUP, 7);
+        assertThat(groups.hasLostKeepers(GROUP, replicas("cd"), 5)).isTrue();
+        assertThat(groups.hasLostKeepers(GROUP, replicas("bcd"), 5)).isFalse();
+
+        groups.reliedOn(status("cd", ""), 9);
+        groups.committed(GROUP, 9);
+        assertThat(groups.hasLostKeepers(GROUP, replicas("cd"), 7)).isFalse();
+    }
+
+    @Test
+    void aMemberWithoutAdviceIsNoticed() {
+        var run = new Run(Checkers.all(), Setup.PLAIN);
+        run.groups.measured(replicas("a").first(), StrongStatus.NONE);
+        var stuck =
+                new Event.GroupStuck(GROUP, true, run.groups.withoutAdvice(GROUP, replicas("a")));
+        assertThatThrownBy(() -> run.tell(stuck)).hasMessageContaining("[a#1] give no advice");
+    }
+
     private void report(String voters, String pending) {
+        groups.reported(replicas(voters).first(), status(voters, pending));
+    }
+
+    private static GroupStatus status(String voters, String pending) {
         var leader = replicas(voters).first();
-        groups.reported(
-                leader,
-                new GroupStatus(
-                        GROUP,
-                        1,
-                        Optional.of(leader),
-                        replicas(voters),
-                        true,
-                        false,
-                        replicas(pending)));
+        return new GroupStatus(
+                GROUP, 1, Optional.of(leader), replicas(voters), true, false, replicas(pending));
     }
 
     private static SortedSet<ReplicaId> replicas(String names) {

@@ -246,7 +246,9 @@ public sealed interface Event {
     /// The group of strong keys has not answered for long, although the faults have stopped.
     ///
     /// @param isExcused whether a majority of its voters was lost or forgotten
-    record GroupStuck(ReplicaId group, boolean isExcused) implements Event {}
+    /// @param withoutAdvice the members that should have advised a restart, and have not
+    record GroupStuck(ReplicaId group, boolean isExcused, List<ReplicaId> withoutAdvice)
+            implements Event {}
 
     /// The final state of a replica.
     record Outcome(ReplicaId at, View view) {}

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Writes of strong keys are linearizable, and continue while a majority of the voters is left.
+/// Otherwise every member advises a restart.
 ///
 /// Looked at: the answers to all [Decision]s. Those about a lock or a counter must have an order.
 /// No element of the queue is answered twice or lost, and a pop finds the pushes of its session.
@@ -53,8 +54,10 @@ final class P14Linearizable extends Checker {
                                     at,
                                     view.clock()));
 
-            case Event.GroupStuck(var group, var isExcused) ->
-                    check(isExcused, "%s has a majority, and decides nothing", group);
+            case Event.GroupStuck(var group, var isExcused, var silent) -> {
+                check(isExcused, "%s has a majority, and decides nothing", group);
+                check(silent.isEmpty(), "%s decides nothing, and %s give no advice", group, silent);
+            }
             case Event.Ended(var outcomes, var everyLink) -> {
                 if (everyLink) {
                     outcomes.forEach(outcome -> keepsDecisions(outcome.view()));

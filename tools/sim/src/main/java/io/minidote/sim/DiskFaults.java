@@ -1,0 +1,44 @@
+package io.minidote.sim;
+
+import io.minidote.sim.disk.SimulatedDisk;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Damages the files of a node, and counts the faults of its disk.
+final class DiskFaults {
+    /// Minimum bytes of a segment's header.
+    private static final int SEGMENT_HEADER = 56;
+
+    private DiskFaults() {}
+
+    /// Changes one bit that is on the disk for certain: in a snapshot, in a finished segment, or in
+    /// the header of the last segment.
+    ///
+    /// @return the name of the file; empty if the disk has no such file
+    static Optional<String> flipBit(SimulatedDisk disk, Chance chance) {
+        var files = disk.sizes();
+        files.keySet().removeIf(name -> !name.endsWith(".log") && !name.endsWith(".snap"));
+        if (files.isEmpty()) {
+            return Optional.empty();
+        }
+        files.computeIfPresent(lastSegment(files.keySet()), (_, _) -> SEGMENT_HEADER);
+        var file = chance.pick(List.copyOf(files.entrySet()));
+        disk.flip(file.getKey(), chance.below(file.getValue()), chance.below(8));
+        return Optional.of(file.getKey());
+    }
+
+    private static String lastSegment(Set<String> files) {
+        return files.stream().filter(name -> name.endsWith(".log")).reduce("", (_, last) -> last);
+    }
+
+    /// Adds the faults of a disk that the run no longer uses.
+    static void count(SimulatedDisk disk, Tally tally) {
+        var counts = disk.counts();
+        tally.add(Count.SECTORS_LOST, counts.sectorsLost());
+        tally.add(Count.SECTORS_TORN, counts.sectorsTorn());
+        tally.add(Count.NAMES_LOST, counts.namesLost());
+        tally.add(Count.SYNC_FAILED, counts.failedSyncs());
+        tally.add(Count.WRITE_FAILED, counts.failedWrites());
+    }
+}

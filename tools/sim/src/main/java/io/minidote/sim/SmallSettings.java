@@ -1,0 +1,55 @@
+package io.minidote.sim;
+
+import io.minidote.broadcast.ExchangeLimits;
+import io.minidote.eviction.Eviction;
+import io.minidote.membership.Seeds;
+import io.minidote.replica.ExpirySettings;
+import io.minidote.replica.Settings;
+import io.minidote.replica.WatchLimits;
+import io.minidote.state.DedupWindow;
+import java.time.Duration;
+
+/// The settings of simulated replicas. Their limits are small, so that short runs reach them.
+final class SmallSettings {
+    private static final ExchangeLimits LIMITS =
+            new ExchangeLimits(
+                    2_048,
+                    2_048,
+                    6_000,
+                    4_096,
+                    4_096,
+                    1_024,
+                    2,
+                    Duration.ofMillis(30),
+                    Duration.ofMillis(100),
+                    Duration.ofMillis(150));
+
+    private static final ExpirySettings EXPIRING = new ExpirySettings(Duration.ofMillis(40), 2);
+
+    /// Longer than any jump of a clock and larger than any run, so every retry is recognised.
+    private static final DedupWindow DEDUP = new DedupWindow(Duration.ofDays(10_000), 100_000);
+
+    private static final WatchLimits WATCHES = new WatchLimits(10, 4_000);
+
+    private SmallSettings() {}
+
+    static Settings of(SimulatedNode node, long freshCluster, long salt) {
+        return new Settings(
+                node.peers(),
+                Seeds.NONE,
+                node.startedOver(),
+                freshCluster,
+                LIMITS,
+                Duration.ofSeconds(60),
+                5,
+                5,
+                2,
+                Duration.ofSeconds(1),
+                node.memory(),
+                DEDUP,
+                WATCHES,
+                EXPIRING,
+                node.release(),
+                node.run().has(Feature.EVICTION) ? CacheClient.eviction(salt) : new Eviction());
+    }
+}
