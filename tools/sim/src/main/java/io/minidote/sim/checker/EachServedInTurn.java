@@ -48,6 +48,13 @@ final class EachServedInTurn extends Checker {
     /// The replicas at which a client that has taken its element still waits for the reply.
     private final Set<ReplicaId> awaitsCopies = new HashSet<>();
 
+    /// The replicas whose view shows the hold of a move.
+    private final Set<ReplicaId> holding = new HashSet<>();
+
+    /// The latest time at which a hold has kept each request from its first attempt. Afterwards the
+    /// request queues behind the earlier held ones, which may take several steps.
+    private final Map<Long, Long> heldUntil = new HashMap<>();
+
     private final Map<Bytes, Taking> byTaker = new HashMap<>();
     private final Map<Bytes, List<Taking>> byElement = new HashMap<>();
 
@@ -79,6 +86,11 @@ final class EachServedInTurn extends Checker {
                 answered(at, request, response);
             }
             case Event.Published(var at, var view) -> {
+                if (view.move().takesWrites()) {
+                    holding.remove(at);
+                } else {
+                    holding.add(at);
+                }
                 unpublished.computeIfPresent(
                         at, (_, dot) -> view.clock().contains(dot) ? null : dot);
                 showing.put(
@@ -90,6 +102,9 @@ final class EachServedInTurn extends Checker {
             case Event.LackedRoom(var at) -> lackedRoom.add(at);
             case Event.Stepped(var at, var micros, _, _) -> {
                 lackedRoom.remove(at);
+                if (holding.contains(at)) {
+                    hold(at, micros);
+                }
                 if (showing.getOrDefault(at, false)) {
                     nobodyWaits(at, micros);
                 }
@@ -164,10 +179,23 @@ final class EachServedInTurn extends Checker {
                 took);
     }
 
+    private void hold(ReplicaId at, long micros) {
+        for (var request : waiting.getOrDefault(at, Map.of()).values()) {
+            if (!hasArrived(request, micros)) {
+                heldUntil.put(request.number(), micros);
+            }
+        }
+    }
+
+    private boolean hasArrived(Event.Request request, long micros) {
+        return micros
+                >= heldUntil.getOrDefault(request.number(), request.micros()) + ARRIVED_MICROS;
+    }
+
     private void nobodyWaits(ReplicaId at, long micros) {
         for (var request : waiting.getOrDefault(at, Map.of()).values()) {
             check(
-                    micros < request.micros() + ARRIVED_MICROS
+                    !hasArrived(request, micros)
                             || awaitsCopies.contains(at)
                                     && byTaker.containsKey(Bytes.of(request.session())),
                     "%s has something to take, and lets %s wait for it since %d µs",
