@@ -26,7 +26,8 @@ import java.util.stream.Stream;
 /// `Transaction.Retired` ends the forgetting.
 ///
 /// A replica that joins through a member that has already ceased is _excused_: it need not report,
-/// and its number does not count.
+/// and its number does not count. Only on this point replicas can differ, because it depends on the
+/// order in which they deliver concurrent admissions.
 ///
 /// @param cluster the cluster's name, 0 before its founding has been delivered
 /// @param joins every member, the leaving ones included, with the leaving members of which it is
@@ -274,6 +275,13 @@ public record Membership(
         return leaving.entrySet().stream()
                 .anyMatch(each ->
                         !each.getValue().containsKey(member) && !excused(member, each.getKey()));
+    }
+
+    /// Whether `member` has not reported on a leaving member, and its report would raise no cut.
+    boolean mayCeaseUnasked(ReplicaId member, VectorClock delivered) {
+        return leaving.values().stream().anyMatch(ceased -> !ceased.containsKey(member))
+                && leaving.keySet().stream()
+                        .allMatch(leaver -> delivered.get(leaver) <= mostReported(leaver));
     }
 
     /// The cut of a leaving replica, as far as it is known here; empty until all remaining members

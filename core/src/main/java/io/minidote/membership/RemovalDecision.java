@@ -47,6 +47,9 @@ public final class RemovalDecision {
     /// The latest membership for which this replica has no transaction left to issue.
     private Membership decided = Membership.NONE;
 
+    /// The start of the time in which this replica is excused, and could report without harm.
+    private Optional<Instant> excusedSince = Optional.empty();
+
     /// The members when all of them were heard; nothing once a replica has fallen silent.
     private Optional<Membership> complete = Optional.empty();
 
@@ -348,7 +351,7 @@ public final class RemovalDecision {
                 return Optional.of(new Transaction.Forgotten(member));
             }
         }
-        if (membership.owesCeasing(self)) {
+        if (membership.owesCeasing(self) || isExcusedTooLong(membership, delivered)) {
             var upTo = new TreeMap<ReplicaId, Long>();
             membership
                     .leaving()
@@ -367,6 +370,16 @@ public final class RemovalDecision {
                                 new Transaction.Retired(
                                         leaver, membership.cut(leaver).orElseThrow()))
                 : Optional.empty();
+    }
+
+    /// Other members may not count this replica as excused: they knew of a second admission of the
+    /// member that admitted it. They would wait for its report for ever.
+    private boolean isExcusedTooLong(Membership membership, VectorClock delivered) {
+        excusedSince =
+                membership.mayCeaseUnasked(self, delivered)
+                        ? excusedSince.or(() -> Optional.of(now))
+                        : Optional.empty();
+        return excusedSince.filter(since -> !now.isBefore(since.plus(silentAfter))).isPresent();
     }
 
     /// A reachable, complete replica that is not known as a member, because a leaving one has
