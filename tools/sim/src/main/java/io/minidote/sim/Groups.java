@@ -99,6 +99,10 @@ final class Groups {
     }
 
     void committed(ReplicaId group, long upTo) {
+        if (!committed.containsKey(group) && !committed.isEmpty() && forcedRemovals > 0) {
+            // A local push may have asked for the era before the members were forced apart.
+            eras.replace(group, "0", "0." + committed.size());
+        }
         committed.merge(group, upTo, Math::max);
     }
 
