@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.client.Reply;
 import io.minidote.local.NodeProcess;
 import io.minidote.programs.Child;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -59,8 +62,28 @@ final class Operator {
         return JsonMapper.shared().readTree(reply.text());
     }
 
+    /// Returns after `STOP` only when the node stands still. On a busy machine its threads run on
+    /// until one of them has taken the signal.
     static void signal(String name, NodeProcess node) throws Exception {
         run("sh", "-c", "kill -%s %d".formatted(name, node.pid()));
+        var threads = Path.of("/proc/%d/task".formatted(node.pid()));
+        for (var i = 0; name.equals("STOP") && Files.exists(threads) && !areStopped(threads); i++) {
+            assertThat(i).as("looks at a node that should stop").isLessThan(6_000);
+            Thread.sleep(10);
+        }
+    }
+
+    private static boolean areStopped(Path threads) {
+        try (var each = Files.newDirectoryStream(threads)) {
+            for (var thread : each) {
+                if (!Files.readString(thread.resolve("stat")).contains(") T ")) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException _) {
+            return false; // a thread has ended
+        }
     }
 
     static void run(String... command) throws Exception {

@@ -31,17 +31,11 @@ public final class FailoverGate implements Failover {
     /// Peers end their connections after this silence.
     private static final Duration FREEZE = Duration.ofSeconds(3);
 
-    /// The time in which the doors read the requests that came during a stall.
-    private static final long THAW_NANOS = Duration.ofSeconds(1).toNanos();
-
     /// The replica ends a barrier after a second. This limit holds if it takes no turns.
     private static final Duration BARRIER = Duration.ofMillis(1_200);
 
     private static final Duration SETTLE = Duration.ofSeconds(1);
     private static final Duration QUEUE_AGAIN = Duration.ofMillis(10);
-
-    /// @param ended by [System#nanoTime]
-    private record Stall(long ended, boolean isFreeze) {}
 
     /// The parts of the started node.
     private record Started(RuntimeOptions options, Mailbox mailbox, SteadyClock clock) {}
@@ -55,7 +49,7 @@ public final class FailoverGate implements Failover {
     private volatile @Nullable Started started;
     private volatile boolean hasMembers;
     private volatile Action.Admit admit = new Action.Admit(false, false);
-    private volatile @Nullable Stall latestStall;
+    private volatile Thaw thaw = Thaw.over(System.nanoTime());
 
     /// A stall that the replica has not been told.
     private volatile Input.@Nullable Stalled untold;
@@ -125,17 +119,12 @@ public final class FailoverGate implements Failover {
 
     @Override
     public boolean hasJustStalled() {
-        var stall = latestStall;
-        return stall != null && System.nanoTime() - stall.ended() < THAW_NANOS;
+        return thaw.lasts(System.nanoTime());
     }
 
     @Override
     public boolean hasJustFrozen(long connectedAt) {
-        var stall = latestStall;
-        return stall != null
-                && stall.isFreeze()
-                && hasJustStalled()
-                && stall.ended() - connectedAt > THAW_NANOS;
+        return thaw.hasFrozen(connectedAt, System.nanoTime());
     }
 
     @Override
@@ -282,7 +271,7 @@ public final class FailoverGate implements Failover {
         var isFreeze = length.compareTo(FREEZE) > 0 || before != null && before.isFreeze();
         untold = new Input.Stalled(isFreeze);
         admit = new Action.Admit(true, isFreeze || admit.isCatchingUp());
-        latestStall = new Stall(System.nanoTime(), isFreeze);
+        thaw = thaw.stalled(System.nanoTime(), length, isFreeze);
         epoch.incrementAndGet();
         node.mailbox().nudge();
         LOG.warn(
@@ -348,6 +337,9 @@ public final class FailoverGate implements Failover {
     private synchronized void decide(Action.Admit decided) {
         if (untold == null) {
             admit = decided;
+            if (!decided.isCatchingUp()) {
+                thaw = thaw.caughtUp();
+            }
         }
     }
 
