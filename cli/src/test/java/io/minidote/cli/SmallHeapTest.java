@@ -97,7 +97,9 @@ class SmallHeapTest {
         "SORT_RO list ALPHA, GET #, 10000",
         "SORT list ALPHA STORE written, GET #, 10000",
         "HMGET hash, a b, 60000",
+        "MSET written 1, k v, 330000",
         "MSET written 1, k v, 350000",
+        "MSET written 1, k v, 500000",
         "BLPOP, 1, 250000"
     })
     void commands(String begin, String repeated, int times) {

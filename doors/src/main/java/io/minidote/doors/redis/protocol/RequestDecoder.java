@@ -18,7 +18,7 @@ public final class RequestDecoder {
         NOTHING,
         /// A request; [#words] has it.
         REQUEST,
-        /// A request with a value over its limit, which was skipped; [#refusal] says so.
+        /// A request that exceeds a limit, and was skipped; [#refusal] says so.
         REFUSED,
         /// What is none; [#error] says why.
         MALFORMED
@@ -29,6 +29,9 @@ public final class RequestDecoder {
 
     /// Redis accepts no longer one with any settings: 512 MiB.
     private static final int LARGEST_BULK = 512 << 20;
+
+    /// The share of `limit.input` that a request leaves to the buffer of its connection.
+    private static final int BUFFER = 512 << 10;
 
     private static final int NOT_YET = -1;
     private static final int BAD = -2;
@@ -217,10 +220,14 @@ public final class RequestDecoder {
                     refusal =
                             "a value of %d bytes is larger than limit.value allows, %d bytes"
                                     .formatted(length, largest.getAsInt());
+                } else if (weight > limits.input() - Math.min(limits.input() / 4, BUFFER)) {
+                    refusal =
+                            "not enough memory for this request: split it, or raise limit.input (%d bytes)"
+                                    .formatted(limits.input());
                 }
                 if (!refusal.isEmpty()) {
                     // The client reads the error once it has sent the whole request.
-                    Arrays.fill(words, Bytes.EMPTY);
+                    words = NONE;
                     weight = 0;
                     toSkip = length + 2L;
                     continue;

@@ -68,6 +68,28 @@ class RequestDecoderTest {
                 .isEqualTo(names.stream().map(List::of).toList());
     }
 
+    /// Short words take several times their length. The connection would be closed without a reply.
+    @ParameterizedTest
+    @CsvSource({"15000, REQUEST", "21900, REFUSED", "1000000, REFUSED"})
+    void aSingleRequestStaysWithinTheLimitOfAllInput(int words, Found expected) {
+        var limit = 1 << 20;
+        var decoder =
+                new RequestDecoder(
+                        new Limits(10, limit, 1024, 1024, limit, 10, 4096, limit, limit));
+        var in = Unpooled.buffer();
+        in.writeCharSequence(
+                "*%d\r\n".formatted(words) + "$1\r\nk\r\n".repeat(words - 1),
+                StandardCharsets.UTF_8);
+        assertThat(decoder.next(in)).isEqualTo(Found.NOTHING);
+        assertThat(decoder.unfinished()).isLessThan(limit);
+
+        in.writeCharSequence("$1\r\nk\r\nPING\r\n", StandardCharsets.UTF_8);
+        assertThat(decoder.next(in)).isEqualTo(expected);
+        assertThat(decoder.refusal().contains("limit.input")).isEqualTo(expected == Found.REFUSED);
+        assertThat(decoder.next(in)).isEqualTo(Found.REQUEST);
+        assertThat(decoder.words()).containsExactly(Bytes.of("PING"));
+    }
+
     @Test
     void skipsAValueOverItsLimitAndGoesOn() {
         var decoder = new RequestDecoder(SMALL);
