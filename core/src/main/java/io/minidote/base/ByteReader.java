@@ -206,8 +206,9 @@ public class ByteReader {
     }
 
     /// Skips bytes with a length, and returns their position.
-    private int skipToEnd() {
+    public int skipToEnd() {
         var length = (int) readVarint(remaining(), "a length");
+        need(length, "bytes of that length");
         position += length;
         return position - length;
     }
@@ -259,5 +260,10 @@ public class ByteReader {
     public boolean repeats(int from, int to, int gap) {
         var at = position + gap;
         return to - from <= limit - at && Arrays.equals(array, from, to, array, at, at + to - from);
+    }
+
+    /// Compares two ranges of the bytes, as [Bytes#compareTo] does.
+    public int compare(int from, int to, int otherFrom, int otherTo) {
+        return Arrays.compareUnsigned(array, from, to, array, otherFrom, otherTo);
     }
 }

@@ -58,6 +58,18 @@ final class TreeLeaf {
     /// @param filled the length of its bodies so far
     /// @return that length afterwards
     static int put(byte[] leaf, int index, int filled, long order, Bytes name, Bytes value) {
+        var at = putSlot(leaf, index, filled, order);
+        var digits = digits(name);
+        for (var i = 0; i < digits; i++) {
+            leaf[at++] = (byte) (name.length() >>> 7 * i | (i < digits - 1 ? 0x80 : 0));
+        }
+        name.copyTo(leaf, at);
+        value.copyTo(leaf, at + name.length());
+        return filled + digits + name.length() + value.length();
+    }
+
+    /// Writes the slot of such an entry, and returns the position for its body.
+    static int putSlot(byte[] leaf, int index, int filled, long order) {
         var slot = slot(isWide(leaf));
         if (isWide(leaf)) {
             LONGS.set(leaf, HEADER + index * slot, order);
@@ -67,14 +79,7 @@ final class TreeLeaf {
             throw new IllegalArgumentException("an order of 32 bits without a sign, not " + order);
         }
         CHARS.set(leaf, startAt(slot, index), (char) filled);
-        var at = HEADER + size(leaf) * slot + filled;
-        var digits = digits(name);
-        for (var i = 0; i < digits; i++) {
-            leaf[at++] = (byte) (name.length() >>> 7 * i | (i < digits - 1 ? 0x80 : 0));
-        }
-        name.copyTo(leaf, at);
-        value.copyTo(leaf, at + name.length());
-        return filled + digits + name.length() + value.length();
+        return HEADER + size(leaf) * slot + filled;
     }
 
     static boolean isWide(byte[] leaf) {
@@ -220,7 +225,7 @@ final class TreeLeaf {
         return start(leaf, to) - start(leaf, from);
     }
 
-    /// ByteCopies entries to the slots from `index` on.
+    /// Copies entries to the slots from `index` on.
     ///
     /// @param filled the length of the target's bodies so far
     /// @return that length afterwards

@@ -192,13 +192,18 @@ public final class CausalReader extends ByteReader {
     /// Reads a value that lies in another of its kind, as an object does in a map: bytes cannot say
     /// that it lies so deep that the stack ends.
     public <T> T nested(Supplier<T> read) {
-        if (depth == DEEPEST) {
+        if (!mayNest()) {
             throw malformed(position(), "values at most " + DEEPEST + " deep in others", "more");
         }
         depth++;
         var value = read.get();
         depth--;
         return value;
+    }
+
+    /// Whether a [#nested] value may follow.
+    public boolean mayNest() {
+        return depth < DEEPEST;
     }
 
     /// A count, and as many values whose keys stand in ascending order.

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.TreeEditor;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.entries.EntryMap;
+import io.minidote.crdt.entries.EntryReader;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,10 @@ final class FieldEditor {
             return;
         }
         objects.put(field, before, after);
+        count(field, before, after);
+    }
+
+    private void count(Field<?, ?, ?> field, Crdt<?, ?, ?> before, Crdt<?, ?, ?> after) {
         var key = field.key();
         if (!Objects.equals(key, name)) {
             name = key;
@@ -100,10 +105,21 @@ final class FieldEditor {
     }
 
     Fields build() {
-        if (name == null) {
-            return base;
-        }
-        var changed = objects.build();
+        return name == null ? base : with(objects.build());
+    }
+
+    static Fields read(EntryReader<Field<?, ?, ?>, Crdt<?, ?, ?>> reader) {
+        var all = new FieldEditor(Fields.NONE);
+        var objects =
+                reader.read(
+                        Fields.NONE.objects(),
+                        (field, object) -> all.count(field, field.type().empty(), object));
+        all.shown += reader.plain();
+        all.strings += reader.plain();
+        return all.with(objects);
+    }
+
+    private Fields with(EntryMap<Field<?, ?, ?>, Crdt<?, ?, ?>> changed) {
         if (changed.size() == 0) {
             return Fields.NONE;
         }

@@ -66,6 +66,22 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
     }
 
     @Override
+    public int skipPlain(CausalReader in) {
+        var dotAt = in.position() + 2; // behind the type and the number of assignments
+        return in.skip(DataTypes.number(StringValue.TYPE))
+                        && in.mayNest()
+                        && may.test(StringValue.TYPE)
+                        && StringValue.checkPlain(in, LIGHT)
+                ? dotAt
+                : NOT_PLAIN;
+    }
+
+    @Override
+    public int hashOfPlain(int hashOfName) {
+        return Field.hash(hashOfName, StringValue.TYPE);
+    }
+
+    @Override
     public Crdt<?, ?, ?> nothing(Field<?, ?, ?> field) {
         return field.type().empty();
     }

@@ -14,6 +14,7 @@ import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.entries.EntryMap;
+import io.minidote.crdt.entries.EntryReader;
 import io.minidote.crdt.entries.FieldExpiryIndex;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -485,12 +486,6 @@ record Fields(
 
     /// @param may accepts the types that the map may hold
     static Fields read(CausalReader in, Predicate<DataType<?, ?, ?>> may) {
-        var all = new FieldEditor(NONE);
-        EntryMap.read(
-                new FieldForm(may),
-                "fields",
-                in,
-                (field, object) -> all.put(field, field.type().empty(), object));
-        return all.build();
+        return FieldEditor.read(new EntryReader<>(new FieldForm(may), "fields", in));
     }
 }

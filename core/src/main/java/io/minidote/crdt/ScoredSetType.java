@@ -16,11 +16,13 @@ import io.minidote.crdt.ScoredSet.Seen;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.entries.EntryMap;
+import io.minidote.crdt.entries.EntryReader;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /// The operations and the codec of a [ScoredSet].
@@ -365,12 +367,16 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     @Override
     public ScoredSet readState(CausalReader in) {
-        var all = new ScoreEditor(ScoredSet.EMPTY);
-        EntryMap.read(
-                MemberScore.FORM,
-                "members",
-                in,
-                (member, score) -> all.put(member, MemberScore.NONE, score));
-        return all.build();
+        var ranks = ScoredSet.EMPTY.ranks().edit();
+        BiConsumer<Bytes, MemberScore> rank =
+                (member, score) -> {
+                    if (score.exists()) {
+                        ranks.put(Ranking.order(score.shown()), member, Bytes.EMPTY);
+                    }
+                };
+        var members =
+                new EntryReader<>(MemberScore.FORM, "members", in)
+                        .read(ScoredSet.EMPTY.members(), rank);
+        return members.size() == 0 ? ScoredSet.EMPTY : new ScoredSet(members, ranks.build());
     }
 }

@@ -170,4 +170,43 @@ class LargeMapResetTest {
             assertThat(read[0]).isLessThan(200);
         }
     }
+
+    /// Plain strings are copied from a saved state, and all other entries are decoded.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aSavedMapHasTheSameEntriesAndResets(int seed) {
+        var random = new Random(seed);
+        fill();
+        var early = next(B);
+        for (var length : List.of(600, 1_024, 1_025, 3_000, 16_400, 70_000)) {
+            var text = Bytes.of("x".repeat(length));
+            update(A, string(length, new StringValue.Operation.Assign(text)));
+            update(
+                    A,
+                    new Operation.Update(
+                            new Field<>(text, StringValue.TYPE)
+                                    .change(new StringValue.Operation.Assign(Bytes.of(1)))));
+        }
+        var reset = Bytes.copyOf(new byte[] {3, 0});
+        assertThat(saved().apply(RecursiveResetMap.TYPE.readEffect(new CausalReader(reset)), early))
+                .isEqualTo(apply(reset, early));
+        for (var round = 0; round < 5; round++) {
+            disturb(random);
+            assertThat(saved()).isEqualTo(map);
+            assertThat(saved().weight()).isEqualTo(map.weight());
+            assertThat(saved().awaitsStability()).isEqualTo(map.awaitsStability());
+            assertThat(saved().prepare(new Operation.Reset(), A, 2))
+                    .isEqualTo(map.prepare(new Operation.Reset(), A, 2));
+        }
+    }
+
+    /// The map from bytes with other numbers for its replicas.
+    private RecursiveResetMap saved() {
+        var out = new CausalWriter();
+        out.writeReplica(B);
+        RecursiveResetMap.TYPE.writeState(map, out);
+        var in = new CausalReader(out.toBytes());
+        in.readReplica();
+        return RecursiveResetMap.TYPE.readState(in);
+    }
 }

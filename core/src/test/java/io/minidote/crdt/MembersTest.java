@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
@@ -144,5 +145,19 @@ class MembersTest {
         assertThat(members.change(member, _ -> dot))
                 .isEqualTo(members.change(member, _ -> dot))
                 .isNotEqualTo(members.change(member, _ -> dot.plus(1)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a c b", "a b b", "b a", "a a", "a bb b"})
+    void savedMembersMustAscend(String names) {
+        var out = new CausalWriter();
+        var all = List.of(names.split(" "));
+        out.writeVarint(all.size());
+        for (var name : all) {
+            out.writeBytes(Bytes.of(name));
+            out.writeDots(new Dot(new ReplicaId("a", 1), 1));
+        }
+        assertThatThrownBy(() -> Members.read(new CausalReader(out.toBytes())))
+                .hasMessageContaining("in ascending order");
     }
 }

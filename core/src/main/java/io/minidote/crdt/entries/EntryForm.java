@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /// value: the same bytes as in the state of its collection.
 public interface EntryForm<K, V> {
 
+    int NOT_PLAIN = -1;
+
     Bytes name(K key);
 
     /// Writes the part of a key that follows its name. Keys with one name must have different hash
@@ -21,6 +23,19 @@ public interface EntryForm<K, V> {
     void write(K key, V value, CausalWriter out);
 
     V read(K key, CausalReader in);
+
+    /// Checks and skips the rest of an entry behind its name, if the entry is _plain_: it is short,
+    /// awaits nothing, and has a single dot, of a replica that has a number.
+    ///
+    /// @return the position of the dot. After [#NOT_PLAIN] the reader is anywhere in the entry
+    default int skipPlain(CausalReader in) {
+        return NOT_PLAIN;
+    }
+
+    /// The hash code of the key of a plain entry.
+    default int hashOfPlain(int hashOfName) {
+        return hashOfName;
+    }
 
     /// The value of a key without an entry.
     V nothing(K key);

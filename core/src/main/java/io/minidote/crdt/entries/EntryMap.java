@@ -345,6 +345,30 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         return new Editor<>(this);
     }
 
+    /// A successor of this map, with its indexes.
+    ///
+    /// @param used begins with the numbers of this map
+    @SuppressWarnings("ReferenceEquality")
+    EntryMap<K, V> changed(
+            ByteTree tree,
+            ReplicaNumbers used,
+            PersistentMap<K, V> large,
+            Waits<K> waits,
+            @Nullable EntryBound bound,
+            @Nullable TreeEditor living) {
+        var shared = numbers;
+        while (shared.size() < used.size()) {
+            shared = shared.with(used.replica(shared.size() + 1));
+        }
+        var firsts = waits == this.waits ? awaited : waits.firsts();
+        var map = new EntryMap<>(form, tree, shared, large, waits, firsts, bound, null);
+        var indexed = bound == null && tree.isSmall() ? null : map.indexedBound();
+        var alive = map.findLiving(living);
+        return indexed == bound && alive == null
+                ? map
+                : new EntryMap<>(form, tree, shared, large, waits, firsts, indexed, alive);
+    }
+
     /// Any number of changes, in any order.
     public static final class Editor<K extends Comparable<K> & Weighed, V extends Weighed> {
 
@@ -427,28 +451,18 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         }
 
         /// Ends the changes. Without any it returns the map that they began with.
-        @SuppressWarnings("ReferenceEquality")
         public EntryMap<K, V> build() {
             if (!isChanged) {
                 return base;
             }
-            var numbers = base.numbers;
-            while (out != null && numbers.size() < out.replicas()) {
-                numbers = numbers.with(out.numbers().replica(numbers.size() + 1));
-            }
-            var waits = this.waits == null ? base.waits : this.waits.build();
-            var awaited = waits == base.waits ? base.awaited : waits.firsts();
             var map =
-                    new EntryMap<>(
-                            base.form, tree.build(), numbers, large, waits, awaited, bound, null);
-            var indexed = bound == null && map.tree.isSmall() ? null : map.indexedBound();
-            var alive = map.findLiving(living);
-            if (indexed != bound || alive != null) {
-                map =
-                        new EntryMap<>(
-                                base.form, map.tree, numbers, large, waits, awaited, indexed,
-                                alive);
-            }
+                    base.changed(
+                            tree.build(),
+                            out == null ? base.numbers : out.numbers(),
+                            large,
+                            waits == null ? base.waits : waits.build(),
+                            bound,
+                            living);
             map.latest = latest;
             return map;
         }
@@ -472,28 +486,6 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                 decode(entry, encode);
             }
         });
-    }
-
-    /// Checks the bytes of [#write], and passes the entries to `action`.
-    ///
-    /// @param what the keys, for messages
-    public static <K extends Comparable<K>, V> void read(
-            EntryForm<K, V> form, String what, CausalReader in, BiConsumer<K, V> action) {
-        K before = null;
-        for (var left = in.readCount(what); left > 0; left--) {
-            var start = in.position();
-            var key = form.readKey(in.readBytes(), in);
-            var valueFrom = in.position();
-            var value = form.read(key, in);
-            if (form.isNothing(key, value)) {
-                throw in.malformed(valueFrom, "something of '" + form.name(key) + "'", "nothing");
-            }
-            if (before != null && before.compareTo(key) >= 0) {
-                throw in.malformed(start, what + " in ascending order", before + " before " + key);
-            }
-            action.accept(key, value);
-            before = key;
-        }
     }
 
     /// Whether it is one leaf without large values, which [#writeKept] needs.

@@ -33,7 +33,10 @@ public final class Members implements Weighed {
     }
 
     private static Members of(EntryMap.Editor<Bytes, DotSet> editor) {
-        var entries = editor.build();
+        return of(editor.build());
+    }
+
+    private static Members of(EntryMap<Bytes, DotSet> entries) {
         return entries.size() == 0 ? EMPTY : new Members(entries);
     }
 
@@ -119,9 +122,7 @@ public final class Members implements Weighed {
     }
 
     public static Members read(CausalReader in) {
-        var all = EMPTY.entries.edit();
-        EntryMap.read(FORM, "keys", in, (member, dots) -> all.put(member, DotSet.EMPTY, dots));
-        return of(all);
+        return of(new EntryReader<>(FORM, "keys", in).read(EMPTY.entries, (_, _) -> {}));
     }
 
     public static Members readKept(CausalReader in) {
@@ -162,6 +163,17 @@ public final class Members implements Weighed {
         @Override
         public DotSet read(Bytes member, CausalReader in) {
             return in.skip(1) ? in.readDot() : DotMap.readSome(in);
+        }
+
+        @Override
+        public int skipPlain(CausalReader in) {
+            if (!in.skip(1) || in.skip(0)) {
+                return NOT_PLAIN;
+            }
+            var dotAt = in.position();
+            in.readReplica();
+            in.readCounter();
+            return dotAt;
         }
 
         @Override

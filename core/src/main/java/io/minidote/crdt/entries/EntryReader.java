@@ -1,0 +1,133 @@
+package io.minidote.crdt.entries;
+
+import io.minidote.base.PersistentMap;
+import io.minidote.base.TreeLoader;
+import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
+import io.minidote.clock.ReplicaNumbers;
+import io.minidote.crdt.dots.Waits;
+import io.minidote.crdt.dots.WaitsEditor;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/// Checks the bytes of [EntryMap#write], and makes a map of them. [Plain][EntryForm#skipPlain]
+/// entries are copied without decoding.
+public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weighed> {
+    private final EntryForm<K, V> form;
+    private final String what;
+    private final CausalReader in;
+    private final int count;
+    private final TreeLoader tree;
+
+    /// The current entry, with the map's own numbers for replicas.
+    private final CausalWriter entry = new CausalWriter(new ReplicaNumbers());
+
+    private PersistentMap<K, V> large = PersistentMap.empty();
+    private @Nullable WaitsEditor<K> waits;
+    private EntryBound bound = EntryBound.NONE;
+    private int plain;
+
+    /// The position of the latest name.
+    private int nameFrom;
+
+    private int nameTo;
+
+    /// The latest key that was decoded. Keys that share a name always are.
+    private @Nullable K latest;
+
+    /// @param what the keys, for messages
+    public EntryReader(EntryForm<K, V> form, String what, CausalReader in) {
+        this.form = form;
+        this.what = what;
+        this.in = in;
+        count = in.readCount(what);
+        tree = new TreeLoader(count);
+    }
+
+    /// The number of plain entries that were read.
+    public int plain() {
+        return plain;
+    }
+
+    /// @param empty gives its form to the result
+    /// @param decoded receives all entries but the plain ones, in their order
+    public EntryMap<K, V> read(EntryMap<K, V> empty, BiConsumer<K, V> decoded) {
+        for (var i = 0; i < count; i++) {
+            readEntry(i == 0, decoded);
+        }
+        var all = waits == null ? Waits.<K>none() : waits.build();
+        return empty.changed(tree.build(), entry.numbers(), large, all, bound, null);
+    }
+
+    private void readEntry(boolean isFirst, BiConsumer<K, V> decoded) {
+        var start = in.position();
+        var from = in.skipToEnd();
+        var order = isFirst ? -1 : in.compare(nameFrom, nameTo, from, in.position());
+        if (order > 0) {
+            throw unordered(
+                    start, in.all().slice(nameFrom, nameTo), in.all().slice(from, in.position()));
+        }
+        nameFrom = from;
+        nameTo = in.position();
+        entry.clear();
+        var dotAt = order == 0 ? EntryForm.NOT_PLAIN : form.skipPlain(in);
+        if (dotAt == EntryForm.NOT_PLAIN || in.repeats(start, nameTo, 0)) {
+            decode(start, decoded);
+        } else {
+            copy(start, dotAt);
+        }
+    }
+
+    private RuntimeException unordered(int start, Object first, Object second) {
+        return in.malformed(start, what + " in ascending order", first + " before " + second);
+    }
+
+    private void copy(int start, int dotAt) {
+        var end = in.position();
+        in.returnTo(dotAt);
+        var replica = in.readReplica();
+        entry.writeRaw(in.all(), start, dotAt);
+        entry.writeReplica(replica);
+        entry.writeRaw(in.all(), in.position(), end);
+        var place =
+                PersistentMap.placeOfHash(form.hashOfPlain(in.all().hashCode(nameFrom, nameTo)));
+        tree.add(place, entry);
+        bound = bound.with(place, false, new Dot(replica, in.readVarint()), 0);
+        in.returnTo(end);
+        plain++;
+    }
+
+    private void decode(int start, BiConsumer<K, V> decoded) {
+        in.returnTo(start);
+        var key = form.readKey(in.readBytes(), in);
+        var valueFrom = in.position();
+        var value = form.read(key, in);
+        if (form.isNothing(key, value)) {
+            throw in.malformed(valueFrom, "something of '" + form.name(key) + "'", "nothing");
+        }
+        if (latest != null && latest.compareTo(key) >= 0) {
+            throw unordered(start, latest, key);
+        }
+        latest = key;
+        entry.writeRaw(in.all(), start, valueFrom);
+        if (form.isLarge(value)) {
+            large = large.with(key, value);
+        } else {
+            form.write(key, value, entry);
+        }
+        var place = PersistentMap.place(key);
+        tree.add(place, entry);
+        bound = bound.with(place, false, form.dots(value), 0);
+        var awaited = form.awaitsStability(value);
+        if (!awaited.isEmpty()) {
+            if (waits == null) {
+                waits = new WaitsEditor<>(Waits.<K>none());
+            }
+            waits.change(key, DotSet.EMPTY, awaited);
+        }
+        decoded.accept(key, value);
+    }
+}
