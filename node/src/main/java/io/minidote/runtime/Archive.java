@@ -54,9 +54,6 @@ public final class Archive {
     /// Time until the next attempt after a snapshot for which there was no room.
     private static final Duration RETRY_SNAPSHOT = Duration.ofSeconds(5);
 
-    /// Size of the log at which the next snapshot is due, in sizes of the newest one.
-    private static final long LOG_TO_SNAPSHOT = 2;
-
     /// The room for clocks and members in the snapshot of a merge.
     private static final int DRAFT_HEADER = 64 << 10;
 
@@ -99,6 +96,7 @@ public final class Archive {
 
     private CompletableFuture<Void> saver = CompletableFuture.completedFuture(null);
     private Instant nextAt;
+    private final SnapshotThreshold threshold;
 
     /// The snapshot of the merge in progress. No other snapshot is due meanwhile.
     private @Nullable SnapshotDraft draft;
@@ -109,6 +107,7 @@ public final class Archive {
         this.options = options;
         this.clock = clock;
         this.failed = failed;
+        threshold = new SnapshotThreshold(options.snapshotLogBytes(), options.scalesSnapshotLog());
         saving =
                 Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().daemon().name(options.thread("snapshot")).factory());
@@ -181,20 +180,17 @@ public final class Archive {
         return appended > bytesAtSnapshot;
     }
 
-    /// Whether a snapshot is due. A large one is written less often, because writing and reading it
-    /// cost as much as the updates in a log of its size. A size set by the operator is used as it
-    /// is.
+    /// Whether a snapshot is due.
     boolean due(long appended, Instant now) {
-        var scaled = options.scalesSnapshotLog() ? LOG_TO_SNAPSHOT * newestBytes : 0;
-        var enough = Math.max(options.snapshotLogBytes(), scaled);
-        var much = appended - bytesAtSnapshot >= enough;
+        threshold.note(appended, now);
+        var much = appended - bytesAtSnapshot >= threshold.bytes(newestBytes);
         var late = lacks(appended) && !now.isBefore(nextAt);
         var early = lacks(appended) && pressed;
         if (capturing || draft != null || now.isBefore(nextTry) || !(much || late || early)) {
             return false;
         }
         capturing = true;
-        if (!early) {
+        if (!early && !(much && threshold.isPause())) {
             pace.relax();
         }
         pressed = false;

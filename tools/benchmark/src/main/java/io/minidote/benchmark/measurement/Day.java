@@ -107,6 +107,7 @@ public record Day() implements Measurement {
             var before = system.processorNanos();
             var calm = phase("calm", nothing);
             var percent = Math.max(1, system.processorNanos() - before) / 1e7 / calm.seconds();
+            Thread.sleep(bench.scale().minute().dividedBy(2)); // no clients
             phase("snapshot", this::snapshot);
             var crash = phase("crash", () -> crash(false));
             var lostDisk = phase("lost disk", () -> crash(true));

@@ -1,0 +1,53 @@
+package io.minidote.runtime;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/// The size of the log at which the next snapshot is due. A size set by the operator is used as it
+/// is.
+///
+/// A large snapshot is written less often, because it costs a busy node much. But a start needs
+/// several times as long for a log as for a snapshot of its size. So a pause of the updates, as
+/// after an import, is used for an early one.
+final class SnapshotThreshold {
+    static final Duration PAUSE = Duration.ofSeconds(7);
+
+    /// The threshold in sizes of the newest snapshot.
+    private static final int LOG_TO_SNAPSHOT = 2;
+
+    /// A pause divides the threshold by this.
+    private static final int IN_PAUSE = 8;
+
+    private final long least;
+    private final boolean scales;
+    private long appended = -1;
+    private Instant pauseFrom = Instant.MAX;
+    private boolean isPause;
+
+    /// @param least `snapshot.log-bytes`
+    /// @param scales false if the operator has set it
+    SnapshotThreshold(long least, boolean scales) {
+        this.least = least;
+        this.scales = scales;
+    }
+
+    /// @param total the bytes that were appended to the log so far
+    void note(long total, Instant now) {
+        if (total != appended) {
+            appended = total;
+            pauseFrom = now.plus(PAUSE);
+        }
+        isPause = !now.isBefore(pauseFrom);
+    }
+
+    boolean isPause() {
+        return isPause;
+    }
+
+    /// @param newest the size of the newest snapshot
+    long bytes(long newest) {
+        return scales
+                ? Math.max(least, LOG_TO_SNAPSHOT * newest) / (isPause ? IN_PAUSE : 1)
+                : least;
+    }
+}
