@@ -24,9 +24,4 @@ public interface Chunks {
     /// Returns memory that contains zeros. The garbage collector frees it once neither a table nor
     /// a reader can reach it.
     ByteBuffer take(int bytes);
-
-    /// Whether the heap has room for all of this weight that does not lie in chunks outside it.
-    default boolean fits(long weight) {
-        return true;
-    }
 }

@@ -2,6 +2,7 @@ package io.minidote.store;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.function.LongPredicate;
 
 /// The memory layout of buckets.
 ///
@@ -11,8 +12,14 @@ import java.nio.ByteOrder;
 /// @param poisons whether freed memory is overwritten, so that a test notices any use of it
 /// @param wantsCollection called repeatedly while much unreachable memory waits for a garbage
 ///   collection
+/// @param fits whether the memory has room for this weight of the data and a peer's state together
 public record Layout(
-        int tableFrom, int chunkBytes, Chunks chunks, boolean poisons, Runnable wantsCollection) {
+        int tableFrom,
+        int chunkBytes,
+        Chunks chunks,
+        boolean poisons,
+        Runnable wantsCollection,
+        LongPredicate fits) {
 
     /// Every bucket is an immutable map of objects.
     public static final Layout VALUES =
@@ -35,19 +42,34 @@ public record Layout(
         }
     }
 
+    /// A layout without a limit for the state of a peer.
+    public Layout(
+            int tableFrom,
+            int chunkBytes,
+            Chunks chunks,
+            boolean poisons,
+            Runnable wantsCollection) {
+        this(tableFrom, chunkBytes, chunks, poisons, wantsCollection, _ -> true);
+    }
+
     /// For a node under test: every bucket is a table, and freed memory is poisoned.
     public Layout strict() {
-        return new Layout(1, 1 << 14, chunks, true, wantsCollection);
+        return new Layout(1, 1 << 14, chunks, true, wantsCollection, fits);
     }
 
     /// The same layout with another listener for memory that a collection would free.
     public Layout telling(Runnable wantsCollection) {
-        return new Layout(tableFrom, chunkBytes, chunks, poisons, wantsCollection);
+        return new Layout(tableFrom, chunkBytes, chunks, poisons, wantsCollection, fits);
     }
 
     /// The same layout with another source of chunks.
     public Layout taking(Chunks chunks) {
-        return new Layout(tableFrom, chunkBytes, chunks, poisons, wantsCollection);
+        return new Layout(tableFrom, chunkBytes, chunks, poisons, wantsCollection, fits);
+    }
+
+    /// The same layout with another limit for the state of a peer.
+    public Layout within(LongPredicate fits) {
+        return new Layout(tableFrom, chunkBytes, chunks, poisons, wantsCollection, fits);
     }
 
     ByteBuffer chunk() {

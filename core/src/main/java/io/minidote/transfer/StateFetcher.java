@@ -255,7 +255,7 @@ public final class StateFetcher {
             if (!fitsBesideData(transfer.reader.neededWeight())) {
                 giveUp(
                         transfer,
-                        "the heap has no room for it beside the data of this node",
+                        "the memory has no room for it beside the data of this node",
                         "run minidote rebuild here, or add memory",
                         now);
                 return Optional.empty();
@@ -292,7 +292,7 @@ public final class StateFetcher {
 
     private boolean fitsBesideData(long weight) {
         var here = weightHere.getAsLong();
-        return here == 0 || layout.chunks().fits(here + weight);
+        return here == 0 || layout.fits().test(here + weight);
     }
 
     private void giveUp(Transfer transfer, String reason, String remedy, Instant now) {

@@ -12,9 +12,7 @@ import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.state.Digest;
-import io.minidote.store.Chunks;
 import io.minidote.store.Layout;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -110,19 +108,7 @@ class SlicedMergeTest extends TransferScenario {
     void aStateWithoutRoomBesideTheDataIsRefusedUntilThereIsSome() {
         var cluster = behind();
         var room = new AtomicInteger(5_000);
-        cluster.layout =
-                Layout.VALUES.taking(
-                        new Chunks() {
-                            @Override
-                            public ByteBuffer take(int bytes) {
-                                return IN_HEAP.take(bytes);
-                            }
-
-                            @Override
-                            public boolean fits(long weight) {
-                                return weight <= room.get();
-                            }
-                        });
+        cluster.layout = Layout.VALUES.within(weight -> weight <= room.get());
         var b = cluster.machine("b");
         b.restart();
         b.update(increment(1));

@@ -58,9 +58,14 @@ public record MemoryPlan(long total, long base, long data) {
         return Math.max(total, LEAST_TOTAL);
     }
 
+    /// The size that a process with this `memory.total` must not exceed.
+    static long bound(long total) {
+        return Math.max(total, LEAST_TOTAL) / 100 * 90;
+    }
+
     /// The size at which the process stops growing.
     public long aim() {
-        return budget() / 100 * 90 - margin();
+        return bound(total) - margin();
     }
 
     /// The room for the work that has begun when updates are paused.
@@ -76,7 +81,8 @@ public record MemoryPlan(long total, long base, long data) {
     /// The room for replaced records that leaves room for a peer's state beside data of this
     /// weight.
     public long oldVersionsBesideMerge(long weight) {
-        return Math.max(budget() / 24, aim() - jvm(0) - 64 * MIB - 2 * weight);
+        return Math.max(
+                16 * MIB + budget() / 96, aim() - jvm(0) - 64 * MIB - budget() / 16 - 2 * weight);
     }
 
     /// The room for replaced records in tables. A table keeps its memory, so the room for

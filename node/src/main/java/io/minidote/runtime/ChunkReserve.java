@@ -59,11 +59,6 @@ final class ChunkReserve implements Chunks {
         return next == null ? source.take(bytes) : next;
     }
 
-    @Override
-    public boolean fits(long weight) {
-        return source.fits(weight);
-    }
-
     private int wanted() {
         return Math.min(MOST, taken.get() / TAKEN_FOR_ONE);
     }

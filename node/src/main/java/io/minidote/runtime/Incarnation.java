@@ -2,6 +2,7 @@ package io.minidote.runtime;
 
 import io.minidote.codec.SavedCodec;
 import io.minidote.engine.Replica;
+import io.minidote.memory.MergeRoom;
 import io.minidote.state.SavedState;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.OperationLog;
@@ -61,6 +62,7 @@ public record Incarnation(
             int number, NodeStorage storage, RuntimeOptions options, Consumer<String> note)
             throws IOException {
         var snapshots = Snapshots.open(storage.snapshots());
+        var layout = layout().within(weight -> mergeRoom(options).fits(weight));
         var saved =
                 snapshots
                         .readNewest(
@@ -69,8 +71,8 @@ public record Incarnation(
                                     note.accept("passed over a snapshot: " + broken.getMessage());
                                     OldVersions.collect(); // the part that was read
                                 },
-                                stored -> read(stored, note))
-                        .orElseGet(() -> SavedState.nothing(layout()));
+                                stored -> read(stored, layout, note))
+                        .orElseGet(() -> SavedState.nothing(layout));
         var settings = options.replica().apply(nonZero());
         var replica =
                 new Replica(
@@ -97,6 +99,13 @@ public record Incarnation(
                 : LAYOUT;
     }
 
+    private static MergeRoom mergeRoom(RuntimeOptions options) {
+        return new MergeRoom(
+                Runtime.getRuntime().maxMemory(),
+                OutsideChunks.used(),
+                options.memory().report(System.nanoTime()));
+    }
+
     /// Random, for the names of new replicas and transfers.
     public static long nonZero() {
         var random = 0L;
@@ -106,9 +115,9 @@ public record Incarnation(
         return random;
     }
 
-    private static SavedState read(StoredSnapshot stored, Consumer<String> note)
+    private static SavedState read(StoredSnapshot stored, Layout layout, Consumer<String> note)
             throws IOException {
-        var reader = new SavedCodec.Reader(layout());
+        var reader = new SavedCodec.Reader(layout);
         try (var chunks = stored.chunks(new Notes("reading the newest snapshot", note))) {
             chunks.allInto(reader);
         }

@@ -14,9 +14,6 @@ final class OutsideChunks implements Chunks {
 
     private static final long LEFT = 64 << 20;
 
-    /// The heap of a node without data.
-    private static final long OWN_HEAP = 16 << 20;
-
     private final Chunks outside;
     private volatile boolean wasRefused;
 
@@ -69,11 +66,9 @@ final class OutsideChunks implements Chunks {
         return chunk;
     }
 
-    @Override
-    public boolean fits(long weight) {
-        var heap = Runtime.getRuntime().maxMemory();
-        var room = heap - heap / 16 - OWN_HEAP;
-        return weight <= room || weight - Jvm.used() <= room;
+    /// The memory that the JVM has taken for chunks, and for other buffers outside the heap.
+    static long used() {
+        return Jvm.used();
     }
 
     private synchronized void noteRefusal() {
