@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.client.Reply;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
 import io.minidote.local.Surroundings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -39,17 +42,26 @@ class MemoryBudgetTest {
 
     @BeforeEach
     void start() throws Exception {
-        var ports = FreePorts.find(2);
-        node =
-                NodeProcess.start(
-                        LocalCluster.place(folder, "n1", ports.get(0), ports.get(1)),
-                        new Surroundings(
-                                List.of(
-                                        "env",
-                                        "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=512m -XX:TieredStopAtLevel=1")),
-                        1,
-                        List.of("--snapshot-log-bytes", "128 MiB"));
+        node = start(place("n1"));
         node.awaitServing(PATIENCE);
+    }
+
+    private NodePlace place(String name) throws IOException {
+        var ports = FreePorts.find(2);
+        return LocalCluster.place(folder, name, ports.get(0), ports.get(1));
+    }
+
+    private static NodeProcess start(NodePlace place, String... more) throws IOException {
+        var settings =
+                new ArrayList<>(
+                        List.of(
+                                "--snapshot-log-bytes",
+                                "128 MiB",
+                                "--log-retention-bytes",
+                                "64 MiB"));
+        settings.addAll(List.of(more));
+        var small = List.of("env", "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=512m -XX:TieredStopAtLevel=1");
+        return NodeProcess.start(place, new Surroundings(small), 1, settings);
     }
 
     @AfterEach
@@ -117,6 +129,44 @@ class MemoryBudgetTest {
         assertWithinBudget();
     }
 
+    @Test
+    void aPeerJoinsAndLaterMergesAStateInWhichAllValuesAreNew() throws Exception {
+        write(5_500, "a".repeat(20_000), 2);
+        var donor = "127.0.0.1:" + node.place().peerPort();
+        var peer = start(place("n2"), "--join", donor);
+        try {
+            peer.awaitServing(PATIENCE);
+            assertWithinBudget(peer);
+            peer.kill();
+            Files.delete(peer.place().log());
+            var last = "c".repeat(20_000);
+            for (var value : List.of("b".repeat(20_000), last)) {
+                write(5_500, value, 2);
+            }
+            try (var client = connect()) {
+                for (var i = 0;
+                        i < 3;
+                        i++) { // the log is pruned up to the snapshot before the last
+                    client.incr("snapshots");
+                    client.save();
+                }
+            }
+
+            peer = start(peer.place(), "--join", donor);
+            var back = peer;
+            await().atMost(PATIENCE)
+                    .until(() -> back.probe("GET", "snapshots").equals(new Reply.Text("3")));
+            assertThat(peer.probe("GET", "k0").text()).isEqualTo(last);
+            assertThat(peer.place().log())
+                    .content()
+                    .contains("put the state of another node on disk");
+            assertWithinBudget(peer);
+            assertWithinBudget();
+        } finally {
+            peer.kill();
+        }
+    }
+
     private Jedis connect() {
         return new Jedis("127.0.0.1", node.place().redisPort(), (int) PATIENCE.toMillis());
     }
@@ -145,6 +195,10 @@ class MemoryBudgetTest {
     }
 
     private void assertWithinBudget() throws IOException {
+        assertWithinBudget(node);
+    }
+
+    private static void assertWithinBudget(NodeProcess node) throws IOException {
         var status = Path.of("/proc/%d/status".formatted(node.pid()));
         assumeThat(Path.of("/proc/self")).exists();
         var peak =

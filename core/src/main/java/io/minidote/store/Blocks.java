@@ -4,7 +4,7 @@ import io.minidote.base.Invariant;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/// Memory in blocks, which come from chunks of one size.
+/// Memory in blocks, which come from chunks of nearly one size.
 ///
 /// An address counts units of eight bytes, so 32 bits reach 32 GiB; 0 is no address. Chunks are
 /// bounded buffers: a wrong address ends in an exception and never in a crash of the process.
@@ -47,6 +47,7 @@ final class Blocks {
     private long sinceJoin;
 
     private long used;
+    private long taken;
 
     Blocks(Layout layout) {
         this.layout = layout;
@@ -54,10 +55,6 @@ final class Blocks {
         shift = Integer.numberOfTrailingZeros(chunkUnits);
         free = new FreeBlocks(chunkUnits);
         freed = new FreedBlocks(free);
-    }
-
-    int chunkBytes() {
-        return chunkUnits * UNIT;
     }
 
     /// Size of a block that was given out recently. For any thread.
@@ -83,7 +80,7 @@ final class Blocks {
 
     /// Bytes of all chunks.
     long taken() {
-        return (long) count * layout.chunkBytes();
+        return taken;
     }
 
     /// The kind of the blocks for a number of bytes.
@@ -129,7 +126,7 @@ final class Blocks {
                 return block;
             }
             free.cut(next, end - next);
-            addChunk();
+            addChunk(units);
         }
         var block = next;
         next += units;
@@ -143,7 +140,7 @@ final class Blocks {
         latest = kind(bytes);
         if ((end - next) * UNIT < bytes) {
             free.cut(next, end - next);
-            addChunk();
+            addChunk(bytes / UNIT);
         }
         return (end - next) * UNIT;
     }
@@ -172,15 +169,20 @@ final class Blocks {
         return larger;
     }
 
-    private void addChunk() {
+    /// Further blocks are likely to have the size of the first. A chunk is shorter if they would
+    /// leave much of it unused.
+    private void addChunk(int firstUnits) {
         var index = count;
         Invariant.check(index < 1 << Integer.SIZE - shift, "%d chunks are all there can be", index);
         if (index == chunks.length) {
             chunks = Arrays.copyOf(chunks, Math.max(4, index * 2));
         }
-        chunks[index] = layout.chunk();
+        var rest = chunkUnits % firstUnits;
+        var units = rest > chunkUnits / 64 ? chunkUnits - rest : chunkUnits;
+        chunks[index] = layout.chunk(units * UNIT);
+        taken += (long) units * UNIT;
         next = index << shift;
-        end = next + chunkUnits;
+        end = next + units;
         next += index == 0 ? 1 : 0;
         count = index + 1;
     }
@@ -214,6 +216,6 @@ final class Blocks {
     boolean has(int address) {
         return address != 0
                 && address >>> shift < count
-                && (address & chunkUnits - 1) < chunkUnits - 1;
+                && offset(address) < chunk(address).limit() - UNIT;
     }
 }

@@ -7,7 +7,7 @@ import java.util.function.LongPredicate;
 /// The memory layout of buckets.
 ///
 /// @param tableFrom number of keys from which on a bucket is a [Table]
-/// @param chunkBytes size of the chunks that a table takes at a time: a power of two
+/// @param chunkBytes greatest size of the chunks that a table takes at a time: a power of two
 /// @param chunks the source of chunks
 /// @param poisons whether freed memory is overwritten, so that a test notices any use of it
 /// @param wantsCollection called repeatedly while much unreachable memory waits for a garbage
@@ -72,7 +72,7 @@ public record Layout(
         return new Layout(tableFrom, chunkBytes, chunks, poisons, wantsCollection, fits);
     }
 
-    ByteBuffer chunk() {
-        return chunks.take(chunkBytes).order(ByteOrder.nativeOrder());
+    ByteBuffer chunk(int bytes) {
+        return chunks.take(bytes).order(ByteOrder.nativeOrder());
     }
 }

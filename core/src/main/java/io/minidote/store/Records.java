@@ -119,7 +119,8 @@ final class Records {
             var record = records[i];
             if (blocks.has(record)) {
                 chunks[count] = blocks.chunk(record);
-                records[count++] = Math.min(blocks.offset(record), blocks.chunkBytes() - 1 - span);
+                records[count] = Math.min(blocks.offset(record), chunks[count].limit() - 1 - span);
+                count++;
             }
         }
         var sum = 0L;

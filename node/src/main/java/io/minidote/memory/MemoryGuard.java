@@ -224,6 +224,15 @@ public final class MemoryGuard {
         return isHeapTight;
     }
 
+    /// The size that the heap and the tables may have together during a merge. It has no limit
+    /// unless a server measures the process.
+    public long heapAndTables() {
+        var measured = use;
+        return measured == null
+                ? Long.MAX_VALUE
+                : plan.limitOfMerge() - measured.jvm() - measured.buffers();
+    }
+
     /// Empty unless a server measures the process.
     public synchronized Optional<Report> report(long now) {
         var paused = Duration.ofNanos(pausedNanos + (isPaused ? now - pausedAt : 0));

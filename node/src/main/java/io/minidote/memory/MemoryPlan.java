@@ -58,14 +58,15 @@ public record MemoryPlan(long total, long base, long data) {
         return Math.max(total, LEAST_TOTAL);
     }
 
-    /// The size that a process with this `memory.total` must not exceed.
-    static long bound(long total) {
-        return Math.max(total, LEAST_TOTAL) / 100 * 90;
-    }
-
     /// The size at which the process stops growing.
     public long aim() {
-        return bound(total) - margin();
+        return budget() / 100 * 90 - margin();
+    }
+
+    /// The size at which a node gives up the state of a peer. It then needs an operator, so it
+    /// rather exceeds its [#aim].
+    long limitOfMerge() {
+        return budget() / 100 * 93;
     }
 
     /// The room for the work that has begun when updates are paused.
@@ -81,8 +82,8 @@ public record MemoryPlan(long total, long base, long data) {
     /// The room for replaced records that leaves room for a peer's state beside data of this
     /// weight.
     public long oldVersionsBesideMerge(long weight) {
-        return Math.max(
-                16 * MIB + budget() / 96, aim() - jvm(0) - 64 * MIB - budget() / 16 - 2 * weight);
+        var heap = 64 * MIB + budget() / 16;
+        return Math.max(16 * MIB + budget() / 96, aim() - jvm(0) - heap - 2 * weight);
     }
 
     /// The room for replaced records in tables. A table keeps its memory, so the room for

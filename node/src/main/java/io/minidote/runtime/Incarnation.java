@@ -103,7 +103,7 @@ public record Incarnation(
         return new MergeRoom(
                 Runtime.getRuntime().maxMemory(),
                 OutsideChunks.used(),
-                options.memory().report(System.nanoTime()));
+                options.memory().heapAndTables());
     }
 
     /// Random, for the names of new replicas and transfers.

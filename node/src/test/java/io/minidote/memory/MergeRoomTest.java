@@ -2,8 +2,6 @@ package io.minidote.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
-import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,17 +11,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MergeRoomTest {
     private static MergeRoom room(long total, long tables) {
         var use = new MemoryUse(0, 64 << 20, 20 << 20, total / 4 * 3, tables, 1 << 20);
-        var report = new MemoryGuard.Report(total, use, 0, Duration.ZERO, false);
-        return new MergeRoom(use.largestHeap(), tables, Optional.of(report));
+        var guard = new MemoryGuard(new MemoryPlan(total, 0, 0), 0, _ -> {});
+        guard.reportProcess(use, false, 0);
+        return new MergeRoom(use.largestHeap(), tables, guard.heapAndTables());
     }
 
     @ParameterizedTest
     @CsvSource({
         "values in tables, 3200, 3300, true",
-        "tables that were larger before, 2900, 3600, false",
+        "tables that were larger before, 2900, 3700, false",
         "values in the heap, 2800, 0, true",
         "too many for the heap, 2900, 0, false",
-        "too many of both kinds, 3600, 1800, false"
+        "too many of both kinds, 3700, 1800, false"
     })
     void atFourGibibytes(String data, long weight, long tables, boolean fits) {
         assertThat(room(4L << 30, tables << 20).fits(weight << 20)).as(data).isEqualTo(fits);
@@ -40,7 +39,7 @@ class MergeRoomTest {
 
     @Test
     void anEmbeddedNodeOnlyHasTheLimitOfItsHeap() {
-        var room = new MergeRoom(256 << 20, 1000 << 20, Optional.empty());
+        var room = new MergeRoom(256 << 20, 1000 << 20, Long.MAX_VALUE);
         assertThat(room.fits(1200 << 20)).isTrue();
         assertThat(room.fits(1250 << 20)).isFalse();
     }
