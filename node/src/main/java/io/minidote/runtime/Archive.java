@@ -54,6 +54,9 @@ public final class Archive {
     /// Time until the next attempt after a snapshot for which there was no room.
     private static final Duration RETRY_SNAPSHOT = Duration.ofSeconds(5);
 
+    /// After a merge of this size, the memory of the earlier data is worth a garbage collection.
+    private static final long WORTH_COLLECTING = 16 << 20;
+
     /// The room for clocks and members in the snapshot of a merge.
     private static final int DRAFT_HEADER = 64 << 10;
 
@@ -395,6 +398,9 @@ public final class Archive {
         incarnation.log().adopt(saved.appends(), saved.view().clock());
         later(incarnation, () -> incarnation.snapshots().deleteBefore(saved.appends()));
         bytesAtSnapshot = appended;
+        if (newestBytes >= WORTH_COLLECTING) {
+            OldVersions.collectSoon();
+        }
         LOG.info("put the state of another node on disk, merged with what was here");
         return true;
     }

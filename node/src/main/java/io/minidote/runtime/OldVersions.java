@@ -3,6 +3,8 @@ package io.minidote.runtime;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Lets the JVM collect garbage when much data is kept for views that may be gone.
@@ -38,6 +40,14 @@ final class OldVersions {
         var now = System.nanoTime();
         if (MAY_ASK && now - latest >= PAUSE && LATEST.compareAndSet(latest, now)) {
             Thread.ofPlatform().daemon().name("minidote-collect").start(System::gc);
+        }
+    }
+
+    /// The same after a moment, in which the readers of the present view end.
+    static void collectSoon() {
+        if (MAY_ASK) {
+            CompletableFuture.delayedExecutor(PAUSE, TimeUnit.NANOSECONDS, Runnable::run)
+                    .execute(OldVersions::collect);
         }
     }
 }
