@@ -15,8 +15,10 @@ final class SnapshotThreshold {
     /// The threshold in sizes of the newest snapshot.
     private static final int LOG_TO_SNAPSHOT = 2;
 
-    /// A pause divides the threshold by this.
-    private static final int IN_PAUSE = 8;
+    /// In a pause it is this fraction of `snapshot.log-bytes`, or this one of the newest snapshot.
+    private static final int OF_LEAST = 8;
+
+    private static final int OF_SNAPSHOT = 16;
 
     private final long least;
     private final boolean scales;
@@ -46,8 +48,11 @@ final class SnapshotThreshold {
 
     /// @param newest the size of the newest snapshot
     long bytes(long newest) {
-        return scales
-                ? Math.max(least, LOG_TO_SNAPSHOT * newest) / (isPause ? IN_PAUSE : 1)
-                : least;
+        if (!scales) {
+            return least;
+        }
+        return isPause
+                ? Math.max(least / OF_LEAST, newest / OF_SNAPSHOT)
+                : Math.max(least, LOG_TO_SNAPSHOT * newest);
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SnapshotThresholdTest {
     @ParameterizedTest
-    @CsvSource({"true, 0, 256, 32", "true, 1000, 2000, 250", "false, 1000, 256, 256"})
+    @CsvSource({"true, 0, 256, 32", "true, 1600, 3200, 100", "false, 1000, 256, 256"})
     void aPauseLowersItUntilTheNextUpdate(boolean scales, long newest, long busy, long inPause) {
         var threshold = new SnapshotThreshold(256, scales);
         var paused = Instant.EPOCH.plus(SnapshotThreshold.PAUSE);
