@@ -11,19 +11,26 @@ public final class TreeLoader {
     private static final int PAGE_BYTES = 16 << 10;
     private static final int SLOT = TreeLeaf.slot(false);
 
+    /// Two longer bodies don't share a leaf.
+    private static final int LONG = (TreeLeaf.LONGEST - TreeLeaf.HEADER) / 2 - SLOT;
+
     private final int expected;
 
-    /// The bodies of the entries. One that is longer than [#PAGE_BYTES] fills a page.
+    /// The bodies of the entries. The page of a long one is its leaf, so that it is not in memory
+    /// twice.
     private final List<byte[]> pages = new ArrayList<>(2);
 
+    /// The page for the next short entry, and its index.
     private byte[] page = {};
+
+    private long pageIndex;
     private int filled;
 
     /// For each entry: its order with a sign, and its index in [#spans], 32 bits each.
     private long[] orders;
 
     /// For each entry: its page in 32 bits, then the start and the end there in 16 bits each. The
-    /// end is 0 for a whole page.
+    /// end is 0 for a leaf.
     private long[] spans;
 
     private int size;
@@ -38,24 +45,36 @@ public final class TreeLoader {
 
     /// @param body the name with its length, and then the value
     public void add(long order, ByteWriter body) {
-        var bytes = body.length();
+
         if (size == orders.length) {
             orders = Arrays.copyOf(orders, (int) Math.min(expected, 4L * size));
             spans = Arrays.copyOf(spans, orders.length);
         }
-        if (bytes > page.length - filled) {
-            var rest = (bytes + 8L) * (expected - size);
-            page = new byte[(int) Math.max(bytes, Math.min(rest, PAGE_BYTES))];
+        spans[size] = body.length() > LONG ? addLeaf(order, body) : addToPage(body);
+        orders[size] = (order << 32 ^ Long.MIN_VALUE) | size;
+        size++;
+        length += SLOT + body.length();
+    }
+
+    private long addLeaf(long order, ByteWriter body) {
+        var leaf = TreeLeaf.allocate(false, 1, body.length());
+        var start = TreeLeaf.putSlot(leaf, 0, 0, order);
+        body.copyTo(leaf, start);
+        pages.add(leaf);
+        return (pages.size() - 1L) << 32 | (long) start << 16;
+    }
+
+    private long addToPage(ByteWriter body) {
+        if (body.length() > page.length - filled) {
+            page = new byte[(int) Math.min((body.length() + 8L) * (expected - size), PAGE_BYTES)];
+            pageIndex = pages.size();
             pages.add(page);
             filled = 0;
         }
-        body.copyTo(page, filled);
-        var end = bytes > PAGE_BYTES ? 0 : filled + bytes;
-        spans[size] = (pages.size() - 1L) << 32 | (long) filled << 16 | end;
-        orders[size] = (order << 32 ^ Long.MIN_VALUE) | size;
-        size++;
-        filled += bytes;
-        length += SLOT + bytes;
+        var start = filled;
+        body.copyTo(page, start);
+        filled += body.length();
+        return pageIndex << 32 | (long) start << 16 | filled;
     }
 
     public ByteTree build() {
@@ -81,6 +100,9 @@ public final class TreeLoader {
 
     /// @param taken the length of these entries, with their slots
     private byte[] leaf(int from, int to, int taken) {
+        if (to - from == 1 && bytes(span(from)) > LONG) {
+            return page(span(from));
+        }
         var leaf = TreeLeaf.allocate(false, to - from, taken - (to - from) * SLOT);
         var bodies = 0;
         for (var rank = from; rank < to; rank++) {
@@ -108,6 +130,6 @@ public final class TreeLoader {
 
     private int bytes(long span) {
         var end = (int) span & 0xFFFF;
-        return end == 0 ? page(span).length : end - start(span);
+        return (end == 0 ? page(span).length : end) - start(span);
     }
 }
