@@ -82,7 +82,7 @@ public record MemoryPlan(long total, long base, long data) {
     /// The room for replaced records that leaves room for a peer's state beside data of this
     /// weight.
     public long oldVersionsBesideMerge(long weight) {
-        var heap = 64 * MIB + budget() / 16;
+        var heap = 64 * MIB + Math.min(budget() / 16, 768 * MIB);
         return Math.max(16 * MIB + budget() / 96, aim() - jvm(0) - heap - 2 * weight);
     }
 
