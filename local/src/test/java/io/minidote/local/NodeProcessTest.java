@@ -28,7 +28,6 @@ class NodeProcessTest {
                         "-XX:MaxRAMPercentage=",
                         "-XX:OnOutOfMemoryError=",
                         "-XX:ActiveProcessorCount=",
-                        "-XX:TieredStopAtLevel=",
                         "-XX:MaxRAM=",
                         "-XX:MaxDirectMemorySize=",
                         "-XX:AOTCacheOutput=");
