@@ -67,6 +67,7 @@ public final class Replica {
     private final PromptReports promptReports;
     private final UpgradeHandler upgradeHandler;
     private final JoinHandler joinHandler;
+    private final StateRequests stateRequests;
     private final IdentityHandler identityHandler;
     private final RemoteApplier remoteApplier;
     private final ExpiryCollector expiryCollector;
@@ -108,6 +109,7 @@ public final class Replica {
         promptReports = new PromptReports(context, peerReports);
         upgradeHandler = new UpgradeHandler(context, writer);
         joinHandler = new JoinHandler(context, writer, removalHandler, peerReports, upgradeHandler);
+        stateRequests = new StateRequests(context, comparisonHandler, joinHandler, peerReports);
         identityHandler = new IdentityHandler(context, writer, faultHandler.accusations);
         remoteApplier =
                 new RemoteApplier(
@@ -466,7 +468,10 @@ public final class Replica {
         switch (message) {
             case PeerMessage.Hello _, PeerMessage.Compare _, PeerMessage.OfFailover _ -> {}
             case PeerMessage.Accepts accepts -> upgradeHandler.accepts(from, accepts);
-            case PeerMessage.AskToJoin(var brings) -> joinHandler.join(from, brings);
+            case PeerMessage.AskToJoin(var brings) -> {
+                joinHandler.join(from, brings);
+                stateRequests.retry(from);
+            }
             case PeerMessage.Updates updates -> remoteApplier.updates(from, updates);
             case PeerMessage.Brief brief -> remoteApplier.brief(from, brief);
             case PeerMessage.Delivered report -> {
@@ -474,20 +479,17 @@ public final class Replica {
                 acknowledgements.answerReady();
             }
             case PeerMessage.AskForReport(var clock) -> promptReports.received(from, clock);
-            case PeerMessage.Contacts contacts -> peerReports.received(from, contacts);
+            case PeerMessage.Contacts contacts -> {
+                peerReports.received(from, contacts);
+                stateRequests.retry(from);
+            }
             case PeerMessage.Strong strong -> strongHandler.received(from, strong);
             case PeerMessage.Pull pull -> context.antiEntropy().pulled(from, pull);
             case PeerMessage.Probe probe -> remoteApplier.probed(from, probe);
             case PeerMessage.Echo(var number) -> context.transit.echoed(from.name(), number);
             case PeerMessage.Pruned pruned -> remoteApplier.pruned(from, pruned);
             case PeerMessage.State chunk -> remoteApplier.state(from, chunk);
-            case PeerMessage.AskForState ask -> {
-                if (comparisonHandler.mayDonate(from)
-                        && joinHandler.mayServe(from)
-                        && peerReports.mayGive(from)) {
-                    context.donor.asked(from, ask, context.steadyTime);
-                }
-            }
+            case PeerMessage.AskForState ask -> stateRequests.asked(from, ask);
             case PeerMessage.AskForRights question -> rightsHandler.asked(from, question);
             case PeerMessage.RunsKnown known -> identityHandler.compare(from, known);
             case PeerMessage.Chains report -> faultHandler.chains.received(from, report);

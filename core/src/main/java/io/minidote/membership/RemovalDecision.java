@@ -40,6 +40,7 @@ public final class RemovalDecision {
     private final Duration silentAfter;
     private final Map<ReplicaId, Heard> heard = new TreeMap<>();
     private final Map<ReplicaId, Told> told = new TreeMap<>();
+    private final Newcomers newcomers = new Newcomers();
 
     /// No replica in [#heard] and [#told] becomes silent earlier.
     private Instant nextSilence = Instant.MIN;
@@ -80,6 +81,7 @@ public final class RemovalDecision {
             if (heard.values().removeIf(each -> silent(each.last()))) {
                 complete = Optional.empty();
                 hears = Optional.empty();
+                newcomers.retain(heard.keySet());
             }
             told.values().removeIf(each -> silent(each.last()));
             nextSilence =
@@ -111,9 +113,13 @@ public final class RemovalDecision {
     /// @param hears the replicas that the member `from` hears
     public void told(ReplicaId from, SortedSet<ReplicaId> hears, Membership membership) {
         if (membership.remains(from)) {
-            hears.stream()
-                    .filter(membership::contains)
-                    .forEach(each -> told.put(each, new Told(from, now)));
+            for (var each : hears) {
+                if (membership.contains(each)) {
+                    told.put(each, new Told(from, now));
+                } else if (heard.containsKey(each)) {
+                    newcomers.reported(each, from, now);
+                }
+            }
         }
     }
 
@@ -177,12 +183,17 @@ public final class RemovalDecision {
 
     /// The members that have heard `replica` since `since`, in words; empty if there are none.
     private Optional<String> sign(ReplicaId replica, Instant since) {
+        return sign(replica, since, since);
+    }
+
+    /// @param toldSince replaces `since` for the reports of other members
+    private Optional<String> sign(ReplicaId replica, Instant since, Instant toldSince) {
         var direct = heard.get(replica);
         if (direct != null && direct.last().isAfter(since)) {
             return Optional.of("was heard here %s ago".formatted(ago(direct.last())));
         }
         var indirect = told.get(replica);
-        return indirect != null && indirect.last().isAfter(since)
+        return indirect != null && indirect.last().isAfter(toldSince)
                 ? Optional.of(
                         "was heard by %s, as it said %s ago"
                                 .formatted(indirect.by(), ago(indirect.last())))
@@ -216,7 +227,9 @@ public final class RemovalDecision {
         var since = Optional.ofNullable(heard.get(joiner)).map(Heard::since).orElse(now);
         for (var member : membership.remaining()) {
             if (member.name().equals(joiner.name())) {
-                var sign = sign(member, since);
+                var others = new TreeSet<>(heard(membership));
+                others.removeAll(List.of(self, member));
+                var sign = sign(member, since, newcomers.knownToAll(joiner, others).orElse(since));
                 if (sign.isPresent()) {
                     return Optional.of(
                             "the name %s is in use: %s %s"

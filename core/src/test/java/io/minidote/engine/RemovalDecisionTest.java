@@ -8,10 +8,15 @@ import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Member;
+import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /// Members that are gone for good are forgotten, while others write and join.
@@ -331,5 +336,38 @@ class RemovalDecisionTest extends RemovalScenario {
                                             .contains("the name c is in use: c#3 was heard here"));
         }
         assertThat(membership(a).members()).hasSize(3);
+    }
+
+    @Test
+    void aLateReportOfTheDeadReplicaDoesNotKeepItsSuccessorOut() {
+        var decision = new RemovalDecision(new ReplicaId("a", 1), Duration.ofSeconds(5));
+        var members = membership(Cluster.running("a", "b", "c").machine("a"));
+        var other = new ReplicaId("b", 2);
+        var second = new ReplicaId("c", 99);
+        decision.pass(Instant.EPOCH);
+        decision.heard(second);
+        decision.heard(other);
+        var isKeptOut = new ArrayList<Boolean>();
+        for (var reported : List.of(C, second, C, second)) {
+            decision.pass(Instant.ofEpochSecond(1L + isKeptOut.size()));
+            decision.told(other, new TreeSet<>(List.of(reported)), members);
+            isKeptOut.add(
+                    decision.keepsOut(second, VectorClock.EMPTY, members, VectorClock.EMPTY)
+                            .isPresent());
+        }
+        assertThat(isKeptOut)
+                .as("the third report shows that both are alive")
+                .containsExactly(true, false, true, true);
+    }
+
+    @Test
+    void aNodeWithAnEmptyDiskGetsTheStateWithoutRepeatingItsRequest() {
+        var cluster = Cluster.running("a", "b", "c");
+        cluster.machine("a").update(increment(7));
+        cluster.settle();
+        cluster.wipe("c", 30);
+        cluster.introduce("a", "b", "c");
+        cluster.pass(500);
+        assertThat(cluster.machine("c").value(COUNTER)).isEqualTo(7L);
     }
 }
