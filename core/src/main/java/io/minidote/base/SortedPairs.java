@@ -1,7 +1,9 @@
 package io.minidote.base;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// Pairs of numbers in ascending order, in a B-tree without an object for each. A pair may occur
@@ -14,8 +16,8 @@ public final class SortedPairs {
     /// Number of pairs whose nodes are loaded together.
     private static final int TOGETHER = 32;
 
-    /// At most 2 to this power of pairs wait to be added.
-    private static final int COMING_BITS = 19;
+    /// Maximum pairs that wait to be added. Their sorting takes 32 bytes for each.
+    static final int MOST_COMING = 1 << 22;
 
     private static final Node[] LEAF = {};
 
@@ -133,7 +135,9 @@ public final class SortedPairs {
     private final Map<Pair, Integer> repeated = new HashMap<>(); // never iterated
 
     /// The pairs of [#addSoon].
-    private long[] coming = {};
+    private long[] firsts = {};
+
+    private long[] seconds = {};
 
     private int comingCount;
 
@@ -182,34 +186,71 @@ public final class SortedPairs {
     /// Adds a pair, at the latest before the next query. Many pairs are added faster in their
     /// order, because each finds the nodes of the one before it in the processor's cache.
     public void addSoon(long first, long second) {
-        if (2 * comingCount == coming.length) {
-            coming = Arrays.copyOf(coming, Math.max(2 * TOGETHER, 2 * coming.length));
+        if (comingCount == firsts.length) {
+            firsts = Arrays.copyOf(firsts, Math.max(TOGETHER, 2 * comingCount));
+            seconds = Arrays.copyOf(seconds, firsts.length);
         }
-        coming[2 * comingCount] = first;
-        coming[2 * comingCount + 1] = second;
-        if (++comingCount == 1 << COMING_BITS) {
-            addComing();
+        firsts[comingCount] = first;
+        seconds[comingCount] = second;
+        if (++comingCount == MOST_COMING) {
+            settle();
         }
     }
 
     /// Adds the pairs of [#addSoon] now.
     public void settle() {
-        if (coming.length > 0) {
-            addComing();
-            coming = new long[0];
+        if (comingCount == 0) {
+            return;
         }
-    }
-
-    /// Sorts by the lower bits of the first numbers. A wrong order only costs time.
-    private void addComing() {
-        var order = new long[comingCount];
-        Arrays.setAll(order, i -> coming[2 * i] << COMING_BITS | i);
-        Arrays.sort(order);
-        for (var each : order) {
-            var index = (int) each & (1 << COMING_BITS) - 1;
-            add(coming[2 * index], coming[2 * index + 1]);
+        PairSort.sort(firsts, seconds, comingCount);
+        var left = root.size == 0 ? build() : comingCount;
+        for (var i = 0; i < left; i++) {
+            add(firsts[i], seconds[i]);
         }
         comingCount = 0;
+        firsts = new long[0];
+        seconds = firsts;
+    }
+
+    /// Makes the tree of those waiting pairs that ascend. The others move to the front.
+    ///
+    /// @return the number of the others
+    private int build() {
+        List<Node> level = new ArrayList<>();
+        var leaf = new Node(new long[] {firsts[0], seconds[0]}, LEAF);
+        level.add(leaf);
+        var left = 0;
+        for (var i = 1; i < comingCount; i++) {
+            var last = 2 * leaf.size - 2;
+            if (firsts[i] == leaf.pairs[last] && seconds[i] <= leaf.pairs[last + 1]) {
+                firsts[left] = firsts[i];
+                seconds[left++] = seconds[i];
+            } else {
+                if (leaf.size == MOST) {
+                    leaf = new Node(new long[2 * MOST], LEAF);
+                    leaf.size = 0;
+                    level.add(leaf);
+                }
+                leaf.insert(leaf.size, firsts[i], seconds[i]);
+            }
+        }
+        while (level.size() > 1) {
+            level = parents(level);
+        }
+        root = level.getFirst();
+        return left;
+    }
+
+    private static List<Node> parents(List<Node> nodes) {
+        var parents = new ArrayList<Node>();
+        for (var from = 0; from < nodes.size(); from += MOST) {
+            var children =
+                    nodes.subList(from, Math.min(from + MOST, nodes.size())).toArray(Node[]::new);
+            var bounds = new long[2 * children.length];
+            Arrays.setAll(bounds, i -> children[i / 2].pairs[i % 2]);
+            parents.add(new Node(bounds, children));
+        }
+        return parents;
     }
 
     /// Removes one occurrence of a pair, and returns whether there was one.

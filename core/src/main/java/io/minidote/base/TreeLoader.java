@@ -5,14 +5,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/// Builds a [narrow][ByteTree#NARROW] tree from different entries that come in the order of their
-/// names, as those of a saved state do. It makes no object for an entry, and compares no names.
+/// Builds a [ByteTree] from different entries that come in the order of their names, as those of a
+/// saved state do. It makes no object for an entry, and compares no names.
 public final class TreeLoader {
     private static final int PAGE_BYTES = 16 << 10;
-    private static final int SLOT = TreeLeaf.slot(false);
+
+    private final ByteTree empty;
+    private final int slot;
 
     /// Two longer bodies don't share a leaf.
-    private static final int LONG = (TreeLeaf.LONGEST - TreeLeaf.HEADER) / 2 - SLOT;
+    private final int longestShort;
 
     private final int expected;
 
@@ -26,7 +28,6 @@ public final class TreeLoader {
     private long pageIndex;
     private int filled;
 
-    /// For each entry: its order with a sign, and its index in [#spans], 32 bits each.
     private long[] orders;
 
     /// For each entry: its page in 32 bits, then the start and the end there in 16 bits each. The
@@ -36,8 +37,12 @@ public final class TreeLoader {
     private int size;
     private long length;
 
+    /// @param empty [ByteTree#EMPTY] or [ByteTree#NARROW]
     /// @param expected the maximum number of entries. Memory is taken only as they come
-    public TreeLoader(int expected) {
+    public TreeLoader(ByteTree empty, int expected) {
+        this.empty = empty;
+        slot = TreeLeaf.slot(empty.isWide);
+        longestShort = (TreeLeaf.LONGEST - TreeLeaf.HEADER) / 2 - slot;
         this.expected = expected;
         orders = new long[Math.min(expected, 512)];
         spans = new long[orders.length];
@@ -50,14 +55,14 @@ public final class TreeLoader {
             orders = Arrays.copyOf(orders, (int) Math.min(expected, 4L * size));
             spans = Arrays.copyOf(spans, orders.length);
         }
-        spans[size] = body.length() > LONG ? addLeaf(order, body) : addToPage(body);
-        orders[size] = (order << 32 ^ Long.MIN_VALUE) | size;
+        spans[size] = body.length() > longestShort ? addLeaf(order, body) : addToPage(body);
+        orders[size] = order;
         size++;
-        length += SLOT + body.length();
+        length += slot + body.length();
     }
 
     private long addLeaf(long order, ByteWriter body) {
-        var leaf = TreeLeaf.allocate(false, 1, body.length());
+        var leaf = TreeLeaf.allocate(empty.isWide, 1, body.length());
         var start = TreeLeaf.putSlot(leaf, 0, 0, order);
         body.copyTo(leaf, start);
         pages.add(leaf);
@@ -78,15 +83,15 @@ public final class TreeLoader {
     }
 
     public ByteTree build() {
-        Arrays.sort(orders, 0, size);
+        PairSort.sort(orders, spans, size);
         if (length <= ByteTree.SMALL_BYTES) {
-            return ByteTree.NARROW.changed(leaf(0, size, (int) length), length);
+            return empty.changed(leaf(0, size, (int) length), length);
         }
         var leaves = new Row(16);
         var from = 0;
         var taken = 0;
         for (var rank = 0; rank < size; rank++) {
-            var more = SLOT + bytes(span(rank));
+            var more = slot + bytes(spans[rank]);
             if (rank > from && more > TreeLeaf.LONGEST - TreeLeaf.HEADER - taken) {
                 leaves.add(leaf(from, rank, taken));
                 from = rank;
@@ -95,29 +100,23 @@ public final class TreeLoader {
             taken += more;
         }
         leaves.add(leaf(from, size, taken));
-        return ByteTree.NARROW.changed(leaves, length);
+        return empty.changed(leaves, length);
     }
 
     /// @param taken the length of these entries, with their slots
     private byte[] leaf(int from, int to, int taken) {
-        if (to - from == 1 && bytes(span(from)) > LONG) {
-            return page(span(from));
+        if (to - from == 1 && bytes(spans[from]) > longestShort) {
+            return page(spans[from]);
         }
-        var leaf = TreeLeaf.allocate(false, to - from, taken - (to - from) * SLOT);
+        var leaf = TreeLeaf.allocate(empty.isWide, to - from, taken - (to - from) * slot);
         var bodies = 0;
         for (var rank = from; rank < to; rank++) {
-            var span = span(rank);
-            var at =
-                    TreeLeaf.putSlot(
-                            leaf, rank - from, bodies, (orders[rank] ^ Long.MIN_VALUE) >>> 32);
+            var span = spans[rank];
+            var at = TreeLeaf.putSlot(leaf, rank - from, bodies, orders[rank]);
             System.arraycopy(page(span), start(span), leaf, at, bytes(span));
             bodies += bytes(span);
         }
         return leaf;
-    }
-
-    private long span(int rank) {
-        return spans[(int) orders[rank]];
     }
 
     private byte[] page(long span) {

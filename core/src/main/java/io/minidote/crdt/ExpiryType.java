@@ -20,7 +20,7 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
     private static final int RESET = 3;
 
     // The previous release does not know these.
-    private static final int GIVE = 4;
+    static final int GIVE = 4;
     private static final int GIVE_AS_BEFORE = 5;
     private static final int FREE = 6;
     private static final int FREE_AS_BEFORE = 7;
@@ -28,7 +28,7 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
 
     /// Written in place of the number of lives, which is never 0 in the previous release. It means
     /// that each life has a time.
-    private static final int TIMED = 0;
+    static final int TIMED = 0;
 
     private static final int UNTIMED = 0;
 
@@ -151,16 +151,21 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
         return state;
     }
 
-    /// Nearly every expiry is one given life. It is kept with its length in place of its end.
+    /// Whether an expiry is one given life, as nearly all are.
+    static boolean isPlain(Expiry state) {
+        return state.lives() instanceof DotFun.Entry<Life> only
+                && only.value().kind() == Kind.GIVEN
+                && !only.value().keeps();
+    }
+
+    /// A plain expiry is kept as its length, and its time moved on by that length: see
+    /// [KeptExpiry].
     @Override
     public void writeKept(Expiry state, CausalWriter out) {
-        if (state.lives() instanceof DotFun.Entry<Life>(var replica, var counter, var life)
-                && life.kind() == Kind.GIVEN
-                && !life.keeps()) {
-            out.writeVarint(counter);
-            out.writeSigned(life.until() - new HybridTime(life.given()).millis());
-            out.writeReplica(replica);
-            out.writeLong(life.given());
+        if (isPlain(state)
+                && state.lives()
+                        instanceof DotFun.Entry<Life>(var replica, var counter, var life)) {
+            KeptExpiry.write(replica, counter, life.until(), life.given(), out);
         } else {
             out.writeVarint(0); // no counter
             writeState(state, out);
@@ -175,7 +180,7 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
         }
         var length = in.readSigned();
         var replica = in.readReplica();
-        var given = in.readLong();
+        var given = in.readLong() - (length << KeptExpiry.COUNT_BITS);
         return new Expiry(
                 new DotFun.Entry<>(
                         replica,

@@ -40,6 +40,16 @@ record MemberScore(Adjusted<Given> adjusted, double shown) implements Weighed {
                 : Sums.toDouble(ConcurrentScores.number(adjusted, shown));
     }
 
+    /// The score of the [plain][EntryForm#skipPlain] entry that was just read. Two counts of 0
+    /// follow it.
+    static double ofPlain(CausalReader in) {
+        var end = in.position();
+        in.returnTo(end - Long.BYTES - 2);
+        var score = Double.longBitsToDouble(in.readLong());
+        in.returnTo(end);
+        return score;
+    }
+
     boolean exists() {
         return !Double.isNaN(shown);
     }
@@ -73,6 +83,22 @@ record MemberScore(Adjusted<Given> adjusted, double shown) implements Weighed {
         @Override
         public MemberScore read(Bytes member, CausalReader in) {
             return of(Adjusted.read(in, ScoredSetType::readGiven, Codes.Sum.EXACT));
+        }
+
+        @Override
+        public int skipPlain(CausalReader in) {
+            if (!in.skip(1) || in.skip(0)) {
+                return NOT_PLAIN;
+            }
+            var dotAt = in.position();
+            in.readReplica();
+            in.readCounter();
+            in.readTime();
+            return ScoredSetType.readGiven(in) instanceof ScoredSet.Score
+                            && in.skip(0)
+                            && in.skip(0)
+                    ? dotAt
+                    : NOT_PLAIN;
         }
 
         @Override

@@ -1,7 +1,9 @@
 package io.minidote.crdt;
 
 import io.minidote.base.ByteTree;
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.TreeLoader;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.ScoredSet.Added;
@@ -367,16 +369,23 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     @Override
     public ScoredSet readState(CausalReader in) {
-        var ranks = ScoredSet.EMPTY.ranks().edit();
+        var reader = new EntryReader<>(MemberScore.FORM, "members", in);
+        var ranks = new TreeLoader(ByteTree.EMPTY, reader.count());
+        var name = new ByteWriter();
+        reader.onPlain((start, nameTo) -> {
+            name.clear();
+            name.writeRaw(in.all(), start, nameTo);
+            ranks.add(Ranking.order(MemberScore.ofPlain(in)), name);
+        });
         BiConsumer<Bytes, MemberScore> rank =
                 (member, score) -> {
                     if (score.exists()) {
-                        ranks.put(Ranking.order(score.shown()), member, Bytes.EMPTY);
+                        name.clear();
+                        name.writeBytes(member);
+                        ranks.add(Ranking.order(score.shown()), name);
                     }
                 };
-        var members =
-                new EntryReader<>(MemberScore.FORM, "members", in)
-                        .read(ScoredSet.EMPTY.members(), rank);
+        var members = reader.read(ScoredSet.EMPTY.members(), rank);
         return members.size() == 0 ? ScoredSet.EMPTY : new ScoredSet(members, ranks.build());
     }
 }

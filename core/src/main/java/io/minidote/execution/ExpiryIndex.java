@@ -3,6 +3,7 @@ package io.minidote.execution;
 import static io.minidote.execution.KeyExpiryIndex.LEFT_OVER;
 import static io.minidote.execution.KeyExpiryIndex.NONE;
 
+import io.minidote.base.PersistentMap;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.state.Location;
@@ -76,7 +77,7 @@ public final class ExpiryIndex {
     void enter(Location location, Slot slot) {
         var time = ofKey(slot);
         if (time > LEFT_OVER && !slot.fieldsLive()) {
-            keys.enter(location, time);
+            keys.enter(location.bucket(), (int) PersistentMap.place(location.key()), time);
         } else {
             changed(location, Slot.EMPTY, slot);
         }

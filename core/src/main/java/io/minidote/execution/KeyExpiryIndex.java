@@ -69,7 +69,7 @@ public final class KeyExpiryIndex {
 
     /// Changes the time of a key, and resumes it.
     void move(Location location, long from, long to) {
-        var bucket = bucketOf(location);
+        var bucket = bucketOf(location.bucket());
         var address = address(bucket, location);
         if (from != NONE) {
             bucket.entries--;
@@ -91,10 +91,10 @@ public final class KeyExpiryIndex {
     }
 
     /// Adds one of many keys of a saved state.
-    void enter(Location location, long time) {
-        var bucket = bucketOf(location);
+    void enter(Bytes name, int place, long time) {
+        var bucket = bucketOf(name);
         bucket.entries++;
-        entries.addSoon(time, address(bucket, location));
+        entries.addSoon(time, address(bucket, place));
     }
 
     /// Does the work that [#enter] has left to the next query.
@@ -102,9 +102,9 @@ public final class KeyExpiryIndex {
         entries.settle();
     }
 
-    private Numbered bucketOf(Location location) {
-        var bucket = buckets.get(location.bucket());
-        return bucket == null ? add(location.bucket()) : bucket;
+    private Numbered bucketOf(Bytes name) {
+        var bucket = buckets.get(name);
+        return bucket == null ? add(name) : bucket;
     }
 
     private Numbered add(Bytes name) {
@@ -118,7 +118,11 @@ public final class KeyExpiryIndex {
     }
 
     private static long address(Numbered bucket, Location location) {
-        return bucket.number << Integer.SIZE | PersistentMap.place(location.key());
+        return address(bucket, (int) PersistentMap.place(location.key()));
+    }
+
+    private static long address(Numbered bucket, int place) {
+        return bucket.number << Integer.SIZE | Integer.toUnsignedLong(place);
     }
 
     private long address(Location location) {

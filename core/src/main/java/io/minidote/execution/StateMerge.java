@@ -78,9 +78,6 @@ public final class StateMerge {
     private Consumer<Objects.Entry<?, ?, ?>> out = _ -> {};
     private long work;
 
-    /// Whether the result is the other state, and only lacks its indexes.
-    private boolean isCopy;
-
     /// Begins a merge, which must end by [#finish] or [#abandon].
     ///
     /// @param fragments examines each merged key; null if neither side evicts
@@ -134,7 +131,10 @@ public final class StateMerge {
 
     /// Merges all keys, in place of all slices. [#finish] must come before the next update.
     public void all(VectorClock mine) {
-        isCopy = mine.isEmpty() && fragments == null;
+        if (mine.isEmpty() && fragments == null && counted.equals(result.builder().counted())) {
+            round.clear(); // the result is the other state, and only lacks its indexes
+            result.index(theirs.objects());
+        }
         var _ = slice(mine, Long.MAX_VALUE, _ -> {});
     }
 
@@ -156,14 +156,6 @@ public final class StateMerge {
     private Task walkTheirs(Bytes bucket) {
         var place = new long[] {PersistentMap.START};
         return () -> {
-            if (isCopy) {
-                theirs.objects()
-                        .forEachIndexed(
-                                bucket,
-                                (key, there) ->
-                                        result.enter(new Location(bucket, key), there, counted));
-                return false;
-            }
             place[0] =
                     theirs.objects()
                             .keys(bucket)

@@ -276,9 +276,13 @@ public final class WorkingState implements BaseState {
         }
     }
 
-    private void index(Objects all) {
+    /// Adds all keys to the empty indexes.
+    void index(Objects all) {
         for (var bucket : all.buckets()) {
-            all.forEachIndexed(bucket, (key, slot) -> index(new Location(bucket, key), slot));
+            all.forEachIndexed(
+                    bucket,
+                    (key, slot) -> index(new Location(bucket, key), slot),
+                    (place, deadline) -> expiryIndex.keys().enter(bucket, place, deadline));
         }
     }
 

@@ -7,6 +7,7 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
+import io.minidote.crdt.KeptExpiry;
 import io.minidote.crdt.Key;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;
@@ -248,7 +249,14 @@ public final class Objects implements Weighed {
     }
 
     /// Passes the keys of a bucket that [are indexed][Slot#isIndexed] to `action`.
-    public void forEachIndexed(Bytes bucket, BiConsumer<Bytes, Slot> action) {
+    ///
+    /// @param expiring receives the deadlines of most keys that only expire, in place of `action`
+    public void forEachIndexed(
+            Bytes bucket, BiConsumer<Bytes, Slot> action, KeyMap.PlaceAction expiring) {
+        keys(bucket)
+                .forEachEnd(
+                        SlotForm.EXPIRING,
+                        (place, end) -> expiring.accept(place, KeptExpiry.deadline(end)));
         keys(bucket)
                 .forEachUnmarked((key, slot) -> {
                     if (slot.isIndexed()) {

@@ -8,6 +8,8 @@ import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.KeptExpiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.store.RecordBatch;
@@ -17,6 +19,8 @@ import java.util.List;
 /// The checked objects that follow each other in a chunk of a saved state, all of one bucket. The
 /// objects of a small key become one record, which a table only has to copy.
 public final class SavedObjects {
+
+    private static final int EXPIRY = DataTypes.number(Expiry.TYPE);
 
     private final Bytes bucket;
     private final RecordBatch records;
@@ -72,15 +76,11 @@ public final class SavedObjects {
         var keyTo = in.position();
         kept.clear();
         if (type == StringValue.TYPE
-                && StringValue.checkPlain(in, SlotForm.LONGEST_PLAIN)
-                && !continues(in, bucketFrom, keyTo)
-                && RecordBatch.takes(key.length(), 2 * SlotForm.LONGEST_PLAIN)) {
-            in.returnTo(keyTo);
-            SlotForm.copyPlainString(in, kept);
-            records.add(key, kept, SlotForm.PLAIN_STRING);
-            count = count.plus(KeyCount.lasting());
+                && RecordBatch.takes(key.length(), 2 * SlotForm.LONGEST_PLAIN)
+                && copyString(key, bucketFrom, in)) {
             return;
         }
+        kept.clear();
         in.returnTo(keyTo);
         var slot = readInto(Slot.EMPTY, new Key<>(bucket, key, type), in);
         while (continues(in, bucketFrom, keyTo)) {
@@ -94,6 +94,34 @@ public final class SavedObjects {
             slot = readInto(slot, new Key<>(bucket, key, next.get()), in);
         }
         add(key, slot, in.position() - keyTo);
+    }
+
+    /// Adds a key without decoding it, if it has a plain string and at most a plain expiry.
+    private boolean copyString(Bytes key, int bucketFrom, CausalReader in) {
+        var keyTo = in.position();
+        if (!StringValue.checkPlain(in, SlotForm.LONGEST_PLAIN)) {
+            return false;
+        }
+        in.returnTo(keyTo);
+        SlotForm.copyPlainString(in, kept);
+        if (!continues(in, bucketFrom, keyTo)) {
+            records.add(key, kept, SlotForm.PLAIN_STRING);
+            count = count.plus(KeyCount.lasting());
+            return true;
+        }
+        if (!in.skip(EXPIRY)) {
+            return false;
+        }
+        in.returnTo(in.position() + keyTo - bucketFrom);
+        kept.writeVarint(EXPIRY);
+        var deadline = KeptExpiry.copyBeside(keyTo, in, kept);
+        if (deadline == Expiry.NEVER || continues(in, bucketFrom, keyTo)) {
+            return false;
+        }
+        records.add(key, kept, SlotForm.EXPIRING);
+        count = count.plus(KeyCount.until(deadline));
+        indexWeight += Slot.EXPIRING_WEIGHT;
+        return true;
     }
 
     /// Whether the next object repeats the names of bucket and key behind its type.

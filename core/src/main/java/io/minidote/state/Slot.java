@@ -47,7 +47,7 @@ public final class Slot implements Weighed {
 
     private static final long DELETED_WEIGHT = 100;
     private static final long EXPIRING_FIELDS_WEIGHT = 48;
-    private static final long EXPIRING_WEIGHT = 24;
+    static final long EXPIRING_WEIGHT = 24;
 
     private static final List<DataType<?, ?, ?>> LASTING =
             DataTypes.ALL.stream()
@@ -334,6 +334,11 @@ public final class Slot implements Weighed {
     /// Whether it is in any index of the working state.
     public boolean isIndexed() {
         return (indexes() & ~EXISTS) != KNOWN;
+    }
+
+    /// Whether it has content, and is in the index of expiring keys alone.
+    boolean onlyExpires() {
+        return indexes() == (KNOWN | EXISTS | EXPIRING);
     }
 
     private int indexes() {

@@ -5,6 +5,8 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.KeptExpiry;
 import io.minidote.crdt.StringValue;
 import io.minidote.store.Form;
 import java.util.Arrays;
@@ -21,13 +23,21 @@ final class SlotForm implements Form<Slot> {
     /// The mark of a slot with one other visible object that is in no index.
     static final int UNINDEXED = 2;
 
+    /// The mark of a visible slot that is in no index but that of expiring keys, and whose bytes
+    /// [end with its deadline][KeptExpiry#deadline].
+    static final int EXPIRING = 3;
+
     /// Maximum length of a string that is written without its object.
     static final int LONGEST_PLAIN = 8 << 10;
 
     @Override
     public int mark(Slot slot) {
         if (slot.size() > 1 || slot.isIndexed()) {
-            return 0;
+            return slot.onlyExpires()
+                            && slot.state(slot.size() - 1) instanceof Expiry last
+                            && KeptExpiry.endsWith(last, slot.deadline())
+                    ? EXPIRING
+                    : 0;
         }
         if (slot.state(0) instanceof StringValue string && string.isPlain()) {
             return PLAIN_STRING;

@@ -114,6 +114,16 @@ public interface KeyMap<V extends Weighed> extends Weighed {
         forEach(action);
     }
 
+    /// Receives a number for a [place][PersistentMap#place].
+    @FunctionalInterface
+    interface PlaceAction {
+        void accept(int place, long number);
+    }
+
+    /// Passes the last eight bytes of each value with a mark that [#forEachUnmarked] leaves out, in
+    /// the order of places.
+    default void forEachEnd(int mark, PlaceAction action) {}
+
     /// The entries in the order of their places.
     default Iterable<Map.Entry<Bytes, V>> entries() {
         return () -> new Entries<>(this);

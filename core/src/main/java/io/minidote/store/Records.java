@@ -197,6 +197,12 @@ final class Records {
         return Bytes.from(blocks.chunk(record), valueAt(record), valueLength(record));
     }
 
+    /// The last eight bytes of a value, as [ByteWriter#writeLong] writes them.
+    long end(int record) {
+        var word = blocks.chunk(record).getLong(valueAt(record) + valueLength(record) - Long.BYTES);
+        return IS_LITTLE_ENDIAN ? Long.reverseBytes(word) : word;
+    }
+
     private int valueAt(int record) {
         return blocks.offset(record) + HEADER + keyLength(record);
     }

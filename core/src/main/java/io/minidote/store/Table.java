@@ -207,7 +207,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             objectWeight += value.weight() - reader.boxed(newest, boxes.newest()).weight();
             boxes.set(records.number(newest), value);
         } else {
-            reader.noteUnmarked(place);
+            reader.noteMark(place, 0);
             replace(records.create(version, Records.BOXED, newest, key, boxes.add(value)));
         }
         changes++;
@@ -215,9 +215,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     /// Stores [#value] in a record of this key.
     private void writeBytes(Bytes key, int mark) {
-        if (mark == 0) {
-            reader.noteUnmarked(place);
-        }
+        reader.noteMark(place, mark);
         if (newest != 0 && header.form() != Records.BYTES) {
             replace(records.create(version, newest, key, mark, value));
         } else {
@@ -264,9 +262,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             var loader = new TableLoader(records.blocks, places, batch, left);
             loader.load();
             for (var i = 0; i < batch.size(); i++) {
-                if (batch.mark(i) == 0) {
-                    reader.noteUnmarked(batch.place(i));
-                }
+                reader.noteMark(batch.place(i), batch.mark(i));
             }
             size += loader.count();
             changes += loader.count();
@@ -291,7 +287,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         } else if (all.size() == 1 && all.at(0).getKey().length() <= Records.LONGEST_KEY) {
             putAlone(all.at(0).getKey(), all.at(0).getValue());
         } else {
-            reader.noteUnmarked(place);
+            reader.noteMark(place, 0);
             var box = boxes.add(all);
             replace(records.create(version, Records.SEVERAL, newest, Bytes.EMPTY, box));
             changes++;

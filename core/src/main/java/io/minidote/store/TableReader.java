@@ -25,6 +25,9 @@ final class TableReader<V extends Weighed> {
 
     private final UnmarkedPlaces unmarked = new UnmarkedPlaces();
 
+    /// No record ever had a higher mark.
+    private volatile int highestMark;
+
     /// Never used: without it the compiler would remove the loads in [#send].
     @SuppressWarnings("UnusedVariable")
     private long fetched;
@@ -146,6 +149,30 @@ final class TableReader<V extends Weighed> {
         for (var place : few.get()) {
             visitor.visit((int) place);
         }
+    }
+
+    /// See [KeyMap#forEachEnd].
+    void forEachEnd(long version, int mark, KeyMap.PlaceAction action) {
+        if (mark > highestMark) {
+            return;
+        }
+        places.walk(
+                0,
+                new Places.Visitor() {
+                    @Override
+                    public void expect(int[] next) {
+                        fetched = records.load(next, next.length);
+                    }
+
+                    @Override
+                    public boolean visit(int place) {
+                        var record = asOf(place, version);
+                        if (record != 0 && records.mark(record) == mark) {
+                            action.accept(place, records.end(record));
+                        }
+                        return true;
+                    }
+                });
     }
 
     void show(int record, Boxes.Version boxes, BiConsumer<? super Bytes, ? super V> action) {
@@ -298,7 +325,12 @@ final class TableReader<V extends Weighed> {
         };
     }
 
-    void noteUnmarked(int place) {
-        unmarked.add(place);
+    /// @param mark of a new record; 0 if its value is not bytes
+    void noteMark(int place, int mark) {
+        if (mark == 0) {
+            unmarked.add(place);
+        } else if (mark > highestMark) {
+            highestMark = mark;
+        }
     }
 }

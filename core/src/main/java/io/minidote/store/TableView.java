@@ -105,6 +105,15 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     }
 
     @Override
+    public void forEachEnd(int mark, PlaceAction action) {
+        try {
+            table.reader().forEachEnd(version, mark, action);
+        } finally {
+            Reference.reachabilityFence(this);
+        }
+    }
+
+    @Override
     public long send(long place, Sink<V> sink) {
         try {
             return table.reader().send(version, boxes, place, sink);

@@ -20,6 +20,11 @@ class SortedPairsTest {
         var random = new Random(range);
         var pairs = new SortedPairs();
         var counts = new TreeMap<Long, Integer>();
+        for (var pair : random.longs(9_000, 0, 4L * range).toArray()) {
+            pairs.addSoon(pair / 4, pair % 4);
+            counts.merge(pair, 1, Integer::sum);
+        }
+        pairs.settle();
         for (var i = 0; i < 90_000; i++) {
             var pair = random.nextLong(4L * range);
             if (random.nextInt(10) < (i / 30_000 == 1 ? 1 : 8)) {
@@ -61,7 +66,11 @@ class SortedPairsTest {
     @Test
     void morePairsThanMayWaitAreAllAddedInOrder() {
         var pairs = new SortedPairs();
-        var firsts = new Random(1).longs(530_000).map(each -> each >> (each & 15)).toArray();
+        var firsts =
+                new Random(1)
+                        .longs(SortedPairs.MOST_COMING + 1_000)
+                        .map(each -> each >> (each & 15))
+                        .toArray();
         Arrays.stream(firsts).forEach(first -> pairs.addSoon(first, 0));
         var walked = LongStream.builder();
         pairs.walk(

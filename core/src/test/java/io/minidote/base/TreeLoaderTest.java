@@ -19,11 +19,17 @@ class TreeLoaderTest {
         "20, 70000"
     })
     void hasTheEntriesOfATreeThatGotThemOneByOne(int count, int longest) {
+        compare(ByteTree.NARROW, count, longest);
+        compare(ByteTree.EMPTY, count, longest);
+    }
+
+    private static void compare(ByteTree empty, int count, int longest) {
         var random = new Random(count);
-        var loader = new TreeLoader(count);
-        var expected = ByteTree.NARROW;
+        var loader = new TreeLoader(empty, count);
+        var expected = empty;
         for (var i = 0; i < count; i++) {
-            var order = Integer.toUnsignedLong(i % 3 == 0 ? -random.nextInt(3) : random.nextInt());
+            var bits = i % 3 == 0 ? -random.nextInt(3) : random.nextLong() >> random.nextInt(40);
+            var order = empty.isWide ? bits : Integer.toUnsignedLong((int) bits);
             var name = Bytes.of(10_000 + i);
             var value = new byte[random.nextInt(longest)];
             random.nextBytes(value);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.base.PersistentMap;
 import io.minidote.broadcast.Head;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
@@ -31,6 +32,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -130,12 +132,22 @@ class SavedCodecTest {
             var set = new Key<>(bucket, name, AddWinsSet.TYPE);
             var add = new AddWinsSet.Operation.Add(List.of(Bytes.of(i)));
             var expiry = new Key<>(bucket, name, Expiry.TYPE);
+            var until =
+                    List.of(0L, 1L, i + 1L, 1L << 47, 1L << 48, Expiry.LATEST)
+                            .get(random.nextInt(6));
+            var life =
+                    i % 7 == 0
+                            ? new Expiry.Operation.ExpireAt(until)
+                            : new Expiry.Operation.Give(until, Optional.empty());
+            var given =
+                    new Stamp(
+                            dot,
+                            dot,
+                            VectorClock.EMPTY,
+                            new HybridTime(Math.max(0, i + random.nextInt(-1, 2))));
             for (var builder : builders) {
-                if (i % 5 == 0) {
-                    builder.put(
-                            expiry,
-                            builder.get(expiry)
-                                    .apply(new Expiry.Operation.ExpireAt(i + 1L), stamp));
+                if (i % 5 < 2) {
+                    builder.put(expiry, builder.get(expiry).apply(life, given));
                 }
                 if (i % 4 == 0) {
                     builder.put(set, builder.get(set).apply(add, stamp));
@@ -194,9 +206,13 @@ class SavedCodecTest {
         assertThat(emptied.build().weight()).isZero();
     }
 
-    private static List<Bytes> indexed(Objects objects, Bytes bucket) {
-        var keys = new ArrayList<Bytes>();
-        objects.forEachIndexed(bucket, (key, _) -> keys.add(key));
+    private static List<String> indexed(Objects objects, Bytes bucket) {
+        var keys = new ArrayList<String>();
+        objects.forEachIndexed(
+                bucket,
+                (key, slot) ->
+                        keys.add((int) PersistentMap.place(key) + " until " + slot.deadline()),
+                (place, deadline) -> keys.add(place + " until " + deadline));
         return keys;
     }
 

@@ -1,6 +1,7 @@
 package io.minidote.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
@@ -66,7 +67,9 @@ class PlainStringTest {
 
         var others = new HashSet<Key<?, ?, ?>>();
         all.forEachIndexed(
-                BUCKET, (key, slot) -> slot.forEach(BUCKET, key, entry -> others.add(entry.key())));
+                BUCKET,
+                (key, slot) -> slot.forEach(BUCKET, key, entry -> others.add(entry.key())),
+                (_, _) -> fail("no key expires"));
         var leftOut = 0;
         for (var entry : all.entries(BUCKET)) {
             if (!others.contains(entry.key())) {

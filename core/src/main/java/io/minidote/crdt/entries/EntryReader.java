@@ -1,5 +1,6 @@
 package io.minidote.crdt.entries;
 
+import io.minidote.base.ByteTree;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.TreeLoader;
 import io.minidote.base.Weighed;
@@ -11,11 +12,19 @@ import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.dots.Waits;
 import io.minidote.crdt.dots.WaitsEditor;
 import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the bytes of [EntryMap#write], and makes a map of them. [Plain][EntryForm#skipPlain]
 /// entries are copied without decoding.
 public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weighed> {
+    /// Receives the position of a plain entry, and the end of its name. The input stands behind the
+    /// entry.
+    @FunctionalInterface
+    public interface Copied {
+        void at(int start, int nameTo);
+    }
+
     private final EntryForm<K, V> form;
     private final String what;
     private final CausalReader in;
@@ -29,6 +38,10 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
     private @Nullable WaitsEditor<K> waits;
     private EntryBound bound = EntryBound.NONE;
     private int plain;
+    private Copied copied = (_, _) -> {};
+
+    /// The places of the entries that a reset must name; null unless the map gets a [ResetIndex].
+    private final LongStream.@Nullable Builder named;
 
     /// The position of the latest name.
     private int nameFrom;
@@ -44,7 +57,17 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
         this.what = what;
         this.in = in;
         count = in.readCount(what);
-        tree = new TreeLoader(count);
+        tree = new TreeLoader(ByteTree.NARROW, count);
+        named = count < ResetIndex.FROM ? null : LongStream.builder();
+    }
+
+    /// The number of all entries.
+    public int count() {
+        return count;
+    }
+
+    public void onPlain(Copied listener) {
+        copied = listener;
     }
 
     /// The number of plain entries that were read.
@@ -59,7 +82,18 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
             readEntry(i == 0, decoded);
         }
         var all = waits == null ? Waits.<K>none() : waits.build();
-        return empty.changed(tree.build(), entry.numbers(), large, all, bound, null);
+        return empty.changed(tree.build(), entry.numbers(), large, all, indexedBound(), null);
+    }
+
+    private EntryBound indexedBound() {
+        if (named == null) {
+            return bound;
+        }
+        var index = ResetIndex.of(bound.dots(), bound.named(), count);
+        for (var place : named.build().toArray()) {
+            index = index.withNamed(place, count);
+        }
+        return new EntryBound(bound.dots(), bound.named(), index);
     }
 
     private void readEntry(boolean isFirst, BiConsumer<K, V> decoded) {
@@ -98,6 +132,7 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
         bound = bound.with(place, false, new Dot(replica, in.readVarint()), 0);
         in.returnTo(end);
         plain++;
+        copied.at(start, nameTo);
     }
 
     private void decode(int start, BiConsumer<K, V> decoded) {
@@ -120,7 +155,11 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
         }
         var place = PersistentMap.place(key);
         tree.add(place, entry);
-        bound = bound.with(place, false, form.dots(value), 0);
+        var dots = form.dots(value);
+        bound = bound.with(place, false, dots, 0);
+        if (dots == null && named != null && ResetIndex.areFew(bound.named(), count)) {
+            named.add(place);
+        }
         var awaited = form.awaitsStability(value);
         if (!awaited.isEmpty()) {
             if (waits == null) {

@@ -42,7 +42,7 @@ public record ResetIndex(@Nullable ByteTree named, Changes recent, Changes earli
         return new ResetIndex(areFew(named, size) ? ByteTree.NARROW : null, none, none);
     }
 
-    private static boolean areFew(int named, int size) {
+    static boolean areFew(int named, int size) {
         return named <= Math.max(FROM, size / 16);
     }
 
