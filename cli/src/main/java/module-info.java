@@ -1,6 +1,8 @@
 /// The `minidote` command, which connects all modules.
 @org.jspecify.annotations.NullMarked
 module io.minidote.cli {
+    requires ch.qos.logback.classic;
+    requires ch.qos.logback.core;
     requires static org.jspecify;
     requires info.picocli;
     requires io.minidote.core;

@@ -2,6 +2,7 @@ package io.minidote.cli;
 
 import io.minidote.cli.server.Serve;
 import io.minidote.cli.server.Server;
+import io.minidote.cli.warmup.SampleLoad;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
@@ -31,41 +32,15 @@ final class RehearseCommand implements Callable<Integer> {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-    /// The first use of a kind of command links its code, and other clients would wait for that.
+    /// One key of each common type for the snapshot, and the commands that the [SampleLoad] lacks.
     private static final String REQUESTS =
             """
-            PING
             SET string value EX 100
-            GET string
-            MGET string number
-            INCR number
-            EXPIRE number 100
-            TTL number
             SADD set a b
-            SISMEMBER set a
-            SREM set b
-            SMEMBERS set
             HSET hash a 1 b 2
-            HINCRBY hash a 1
-            HGET hash a
-            HDEL hash b
-            HGETALL hash
             ZADD scores 1 a 2 b
-            ZINCRBY scores 1 a
-            ZREVRANK scores a
-            ZSCORE scores a
-            ZRANGE scores 0 -1 WITHSCORES
-            ZREM scores b
             RPUSH list a b c
-            LPUSH list d
-            LTRIM list 0 2
-            LRANGE list 0 -1
-            RPOP list
             XADD stream * a 1
-            XRANGE stream - +
-            PUBLISH channel message
-            EVAL return(redis.call('GET',KEYS[1])) 1 string
-            DEL number
             MULTI
             MINIDOTE.UPDATE b counter_pn counter increment 1
             MINIDOTE.UPDATE b register_mv register assign value
@@ -88,6 +63,7 @@ final class RehearseCommand implements Callable<Integer> {
         } finally {
             Folders.delete(folder);
         }
+        SampleLoad.run();
         return ExitCode.OK.number();
     }
 

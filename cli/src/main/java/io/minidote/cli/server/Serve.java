@@ -1,5 +1,6 @@
 package io.minidote.cli.server;
 
+import io.minidote.cli.warmup.WarmUp;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ConfiguredNode;
 import io.minidote.client.ExitCode;
@@ -102,6 +103,7 @@ public record Serve(Optional<Path> file, Map<String, String> flags, boolean stop
                         .ifPresent(replica -> out.println(ready(configuration, server, replica)));
                 out.flush();
                 memory.guard(server);
+                server.replica().ifPresent(replica -> WarmUp.watch(server.node(), replica));
                 server.awaitEnd();
             } finally {
                 remove(stop);

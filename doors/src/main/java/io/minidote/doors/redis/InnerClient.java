@@ -79,9 +79,16 @@ public final class InnerClient implements AutoCloseable {
     /// @throws IOException if there is no complete reply. The command may have run, and this client
     ///   can only be closed
     public Answer call(List<Bytes> words, Duration timeout) throws IOException {
+        return callAll(List.of(words), timeout).getFirst();
+    }
+
+    /// The same for a pipeline.
+    public List<Answer> callAll(List<List<Bytes>> commands, Duration timeout) throws IOException {
         var request = Unpooled.buffer();
-        new RespWriter(Long.MAX_VALUE)
-                .write(new Answer.Many(Answer.bytes(words)), RespWriter.RESP2, request);
+        var writer = new RespWriter(Long.MAX_VALUE);
+        for (var words : commands) {
+            writer.write(new Answer.Many(Answer.bytes(words)), RespWriter.RESP2, request);
+        }
         channel.eventLoop()
                 .execute(() -> {
                     if (channel.isActive()) {
@@ -89,7 +96,11 @@ public final class InnerClient implements AutoCloseable {
                     }
                 });
         deadline = System.nanoTime() + timeout.toNanos();
-        return reply(0);
+        var replies = new ArrayList<Answer>();
+        while (replies.size() < commands.size()) {
+            replies.add(reply(0));
+        }
+        return replies;
     }
 
     private Answer reply(int depth) throws IOException {

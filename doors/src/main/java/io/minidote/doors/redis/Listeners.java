@@ -3,6 +3,7 @@ package io.minidote.doors.redis;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,6 +31,9 @@ final class Listeners implements AutoCloseable {
     }
 
     private final List<Channel> channels = new ArrayList<>();
+
+    /// Listens nowhere.
+    Listeners() {}
 
     /// @param hosts with spaces or commas between them: see `RedisDoorOptions#host`
     /// @param port 0 takes one that is free, the same at all
@@ -69,9 +73,11 @@ final class Listeners implements AutoCloseable {
         return bound.isSuccess();
     }
 
-    /// The first of them.
+    /// The first of them; port 0 if there is none.
     InetSocketAddress address() {
-        return (InetSocketAddress) channels.getFirst().localAddress();
+        return channels.isEmpty()
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)
+                : (InetSocketAddress) channels.getFirst().localAddress();
     }
 
     @Override

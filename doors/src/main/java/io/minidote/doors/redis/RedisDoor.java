@@ -61,7 +61,7 @@ public final class RedisDoor implements AutoCloseable {
     private final Listeners listening;
     private final Runnable detach;
 
-    private RedisDoor(DoorContext context) throws IOException {
+    private RedisDoor(DoorContext context, boolean listens) throws IOException {
         this.context = context;
         context.replica().evaluateWith(new Evaluation(context, context.users()));
         var options = context.options();
@@ -74,7 +74,10 @@ public final class RedisDoor implements AutoCloseable {
                         .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
                         .childHandler(connections());
         try {
-            listening = new Listeners(bootstrap, options.host(), options.port());
+            listening =
+                    listens
+                            ? new Listeners(bootstrap, options.host(), options.port())
+                            : new Listeners();
         } catch (IOException failed) {
             loops.stop();
             throw failed;
@@ -126,7 +129,8 @@ public final class RedisDoor implements AutoCloseable {
     public static RedisDoor open(
             RedisDoorOptions options, ReplicaAccess replica, Admin admin, NodeInfo nodeInfo)
             throws IOException {
-        return new RedisDoor(new DoorContext(options, replica, admin, nodeInfo, Commands.TABLE));
+        return new RedisDoor(
+                new DoorContext(options, replica, admin, nodeInfo, Commands.TABLE), true);
     }
 
     /// The same with the commands of another module.
@@ -138,7 +142,15 @@ public final class RedisDoor implements AutoCloseable {
             List<Command> more)
             throws IOException {
         var table = new CommandTable(Stream.concat(Commands.ALL.stream(), more.stream()).toList());
-        return new RedisDoor(new DoorContext(options, replica, admin, nodeInfo, table));
+        return new RedisDoor(new DoorContext(options, replica, admin, nodeInfo, table), true);
+    }
+
+    /// Opens a door that only [#connect] reaches.
+    public static RedisDoor withoutPort(ReplicaAccess replica) throws IOException {
+        var options = RedisDoorOptions.at(0).withThreads(1);
+        return new RedisDoor(
+                new DoorContext(options, replica, Admin.none(), NodeInfo.none(), Commands.TABLE),
+                false);
     }
 
     /// Sets what CONFIG SET can change, as long as the door is open.

@@ -1,0 +1,93 @@
+package io.minidote.cli.warmup;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.node.Node;
+import io.minidote.replica.ReplicaAccess.Serving;
+import java.io.IOException;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs the [SampleLoad] once at a member of a cluster, unless it has both own and remote updates.
+///
+/// A failover, or the end of an import, brings all clients at once. The JVM has then not linked or
+/// compiled their commands, and they would wait for that.
+public final class WarmUp {
+    private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+
+    /// Code counts as warm after this number of updates.
+    private static final long MANY_UPDATES = 1_000;
+
+    /// With less data, a node is worth the work only if it follows its peers for [#LONG_LOOKS].
+    private static final long MUCH_DATA = 128 << 20;
+
+    private static final int LONG_LOOKS = 120;
+
+    /// Clients that return at once go first.
+    private static final int LEAST_LOOKS = 5;
+
+    private static final long LEAST_HEAP = 256 << 20;
+
+    private final Node node;
+    private final ReplicaId self;
+    private final VectorClock atStart;
+
+    /// The number of looks at which the node served.
+    private int looks;
+
+    private WarmUp(Node node, ReplicaId self) {
+        this.node = node;
+        this.self = self;
+        atStart = node.view().clock();
+    }
+
+    /// Watches a node that has read its data, on another thread.
+    public static void watch(Node node, ReplicaId self) {
+        if (Runtime.getRuntime().maxMemory() >= LEAST_HEAP) {
+            Thread.ofPlatform()
+                    .daemon()
+                    .name("minidote-warm-up")
+                    .start(new WarmUp(node, self)::run);
+        }
+    }
+
+    private void run() {
+        try {
+            do {
+                Thread.sleep(LOOK_EVERY);
+                if (node.ended().isDone()
+                        || Math.min(ownUpdates(), remoteUpdates()) >= MANY_UPDATES) {
+                    return;
+                }
+                looks = node.serving() instanceof Serving.Yes ? looks + 1 : 0;
+            } while (!isDue());
+            var began = System.nanoTime();
+            SampleLoad.run();
+            LOG.info(
+                    "warmed up for clients in {} ms",
+                    Duration.ofNanos(System.nanoTime() - began).toMillis());
+        } catch (IOException failed) {
+            LOG.info("gave up the warm-up for clients: {}", failed.getMessage());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private long ownUpdates() {
+        return node.view().clock().get(self) - atStart.get(self);
+    }
+
+    private long remoteUpdates() {
+        return node.view().clock().total() - atStart.total() - ownUpdates();
+    }
+
+    private boolean isDue() {
+        var view = node.view();
+        return view.clock().size() > 1
+                && (looks >= LEAST_LOOKS && view.objects().weight() >= MUCH_DATA
+                        || looks >= LONG_LOOKS && remoteUpdates() >= MANY_UPDATES)
+                && !node.memoryGuard().isScarce();
+    }
+}
