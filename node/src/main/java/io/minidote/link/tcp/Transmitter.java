@@ -23,6 +23,9 @@ final class Transmitter implements AutoCloseable {
     /// Shorter frames gain nothing by compression.
     private static final int SHORTEST_PACKED = 64;
 
+    /// The same while the line has room to spare. The headers of a packet outweigh their gain.
+    private static final int SHORTEST_PACKED_IF_FLUENT = 512;
+
     /// With a limited rate, a frame has the bytes of this time.
     private static final long FRAME_NANOS = SECOND / 50;
 
@@ -165,7 +168,7 @@ final class Transmitter implements AutoCloseable {
     /// Sends a frame at once, regardless of window and rate.
     void say(LinkFrame frame, int sizeHint) throws Exception {
         var plain = frame.encode(sizeHint);
-        var wire = hasAsked && isAccepted && plain.length >= SHORTEST_PACKED ? pack(plain) : plain;
+        var wire = hasAsked && isAccepted && isWorthPacking(plain.length) ? pack(plain) : plain;
         if (plain.length >= MEASURED_FROM) {
             gain = Math.clamp(plain.length / wire.length, 1, GREATEST_GAIN);
         }
@@ -179,6 +182,14 @@ final class Transmitter implements AutoCloseable {
         line.write(wire);
         peer.plainBytes.addAndGet(PREFIX + plain.length);
         peer.wireBytes.addAndGet(PREFIX + wire.length);
+    }
+
+    private boolean isWorthPacking(int bytes) {
+        return bytes >= SHORTEST_PACKED_IF_FLUENT
+                || bytes >= SHORTEST_PACKED
+                        && (options.compression() == LineOptions.Compression.ON
+                                || options.maxRate().isLimited()
+                                || window.isSlow(System.nanoTime()));
     }
 
     private byte[] pack(byte[] frame) throws IOException {
