@@ -158,20 +158,12 @@ final class TableReader<V extends Weighed> {
         }
         places.walk(
                 0,
-                new Places.Visitor() {
-                    @Override
-                    public void expect(int[] next) {
-                        fetched = records.load(next, next.length);
+                place -> {
+                    var record = asOf(place, version);
+                    if (record != 0 && records.mark(record) == mark) {
+                        action.accept(place, records.end(record));
                     }
-
-                    @Override
-                    public boolean visit(int place) {
-                        var record = asOf(place, version);
-                        if (record != 0 && records.mark(record) == mark) {
-                            action.accept(place, records.end(record));
-                        }
-                        return true;
-                    }
+                    return true;
                 });
     }
 

@@ -10,8 +10,8 @@ import java.util.Optional;
 ///
 /// One thread adds, and any thread may read.
 final class UnmarkedPlaces {
-    /// Enough for the shared places of ten million keys.
-    static final int MOST = 1 << 14;
+    /// Enough for the shared places and the large collections of ten million keys.
+    static final int MOST = 1 << 17;
 
     private volatile int[] places = new int[8];
     private volatile int count;
