@@ -222,10 +222,11 @@ final class HeapRoom {
         }
         lowest = Math.min(lowest, content);
         live = isLoading || isFreed(total) ? lowest : Math.min(live, lowest);
-        var forOld = isLoading ? live / 2 : Math.min(live / 2, (live + SMALL) / 4);
+        var forOld = Math.min(live / 2, isLoading ? (live + SMALL) / 4 : (live + 3 * SMALL) / 8);
         var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + forOld));
         if (recent >= ACTIVE) {
-            room = Math.max(room, live / 3); // a fuller heap would be marked at each collection
+            // A fuller heap would be marked at each collection.
+            room = Math.max(room, Math.min(live / 3, live / 5 + SMALL / 2));
         }
         var allowed = Math.max(LEAST_ROOM, ceiling - live);
         room = Math.min(room, allowed);
