@@ -70,6 +70,7 @@ module io.minidote.core {
             io.minidote.sim,
             io.minidote.torture;
     exports io.minidote.membership to
+            io.minidote.cli,
             io.minidote.doors,
             io.minidote.http,
             io.minidote.node,

@@ -193,7 +193,7 @@ public final class Archive {
             return false;
         }
         capturing = true;
-        if (!early && !(much && threshold.isPause())) {
+        if (!early && !(much && threshold.isIdle())) {
             pace.relax();
         }
         pressed = false;

@@ -7,15 +7,16 @@ import java.time.Instant;
 /// is.
 ///
 /// A large snapshot is written less often, because it costs a busy node much. But a start needs
-/// several times as long for a log as for a snapshot of its size. So a pause of the updates, as
-/// after an import, is used for an early one.
+/// several times as long for a log as for a snapshot of its size. So an idle time, as after an
+/// import, is used for an early one.
 final class SnapshotThreshold {
-    static final Duration PAUSE = Duration.ofSeconds(7);
+    static final Duration IDLE = Duration.ofSeconds(7);
 
     /// The threshold in sizes of the newest snapshot.
     private static final int LOG_TO_SNAPSHOT = 2;
 
-    /// In a pause it is this fraction of `snapshot.log-bytes`, or this one of the newest snapshot.
+    /// At an idle node it is this fraction of `snapshot.log-bytes`, or this one of the newest
+    /// snapshot.
     private static final int OF_LEAST = 8;
 
     private static final int OF_SNAPSHOT = 16;
@@ -23,8 +24,8 @@ final class SnapshotThreshold {
     private final long least;
     private final boolean scales;
     private long appended = -1;
-    private Instant pauseFrom = Instant.MAX;
-    private boolean isPause;
+    private Instant idleFrom = Instant.MAX;
+    private boolean isIdle;
 
     /// @param least `snapshot.log-bytes`
     /// @param scales false if the operator has set it
@@ -37,13 +38,13 @@ final class SnapshotThreshold {
     void note(long total, Instant now) {
         if (total != appended) {
             appended = total;
-            pauseFrom = now.plus(PAUSE);
+            idleFrom = now.plus(IDLE);
         }
-        isPause = !now.isBefore(pauseFrom);
+        isIdle = !now.isBefore(idleFrom);
     }
 
-    boolean isPause() {
-        return isPause;
+    boolean isIdle() {
+        return isIdle;
     }
 
     /// @param newest the size of the newest snapshot
@@ -51,7 +52,7 @@ final class SnapshotThreshold {
         if (!scales) {
             return least;
         }
-        return isPause
+        return isIdle
                 ? Math.max(least / OF_LEAST, newest / OF_SNAPSHOT)
                 : Math.max(least, LOG_TO_SNAPSHOT * newest);
     }

@@ -11,7 +11,7 @@ class SnapshotThresholdTest {
     @CsvSource({"true, 0, 256, 32", "true, 1600, 3200, 100", "false, 1000, 256, 256"})
     void aPauseLowersItUntilTheNextUpdate(boolean scales, long newest, long busy, long inPause) {
         var threshold = new SnapshotThreshold(256, scales);
-        var paused = Instant.EPOCH.plus(SnapshotThreshold.PAUSE);
+        var paused = Instant.EPOCH.plus(SnapshotThreshold.IDLE);
         threshold.note(0, Instant.EPOCH);
         threshold.note(0, paused.minusMillis(1));
         assertThat(threshold.bytes(newest)).isEqualTo(busy);

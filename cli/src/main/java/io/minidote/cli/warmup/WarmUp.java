@@ -85,7 +85,7 @@ public final class WarmUp {
 
     private boolean isDue() {
         var view = node.view();
-        return view.clock().size() > 1
+        return view.membership().remaining().size() > 1
                 && (looks >= LEAST_LOOKS && view.objects().weight() >= MUCH_DATA
                         || looks >= LONG_LOOKS && remoteUpdates() >= MANY_UPDATES)
                 && !node.memoryGuard().isScarce();
