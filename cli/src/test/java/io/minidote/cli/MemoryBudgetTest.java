@@ -114,6 +114,29 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void oneSetOfShortMembersThatFillsTheNodeOpensAgain() throws Exception {
+        var members = 7_000_000;
+        try (var client = connect()) {
+            for (var from = 0; from < members; from += 100_000) {
+                client.sadd(
+                        "set",
+                        IntStream.range(from, from + 100_000)
+                                .mapToObj(Integer::toString)
+                                .toArray(String[]::new));
+            }
+            client.save();
+        }
+        assertWithinBudget();
+        kill();
+        start();
+
+        try (var client = connect()) {
+            assertThat(client.scard("set")).isEqualTo(members);
+        }
+        assertWithinBudget();
+    }
+
+    @Test
     void stalledBackupIsEndedWhenUpdatesNeedItsMemory() throws Exception {
         write(3_000, "a".repeat(20_000), 2);
         try (var backup = node.connect()) {

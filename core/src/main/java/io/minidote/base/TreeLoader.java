@@ -1,14 +1,23 @@
 package io.minidote.base;
 
 import io.minidote.base.TreeBranch.Row;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Builds a [ByteTree] from different entries that come in the order of their names, as those of a
 /// saved state do. It makes no object for an entry, and compares no names.
 public final class TreeLoader {
     private static final int PAGE_BYTES = 16 << 10;
+
+    /// Entries are sorted in runs, because that takes 32 bytes for each, and a copy of their
+    /// bodies.
+    static final int RUN_ENTRIES = 1 << 18;
+
+    private static final int RUN_BYTES = 16 << 20;
 
     private final ByteTree empty;
     private final int slot;
@@ -37,6 +46,11 @@ public final class TreeLoader {
     private int size;
     private long length;
 
+    /// The runs before the present one, if there are any, and the [#length] at their end.
+    private @Nullable LeafMerge runs;
+
+    private long lengthOfRuns;
+
     /// @param empty [ByteTree#EMPTY] or [ByteTree#NARROW]
     /// @param expected the maximum number of entries. Memory is taken only as they come
     public TreeLoader(ByteTree empty, int expected) {
@@ -51,8 +65,13 @@ public final class TreeLoader {
     /// @param body the name with its length, and then the value
     public void add(long order, ByteWriter body) {
 
+        if (size == RUN_ENTRIES || length - lengthOfRuns >= RUN_BYTES) {
+            endRun();
+        }
         if (size == orders.length) {
-            orders = Arrays.copyOf(orders, (int) Math.min(expected, 4L * size));
+            orders =
+                    Arrays.copyOf(
+                            orders, (int) Math.min(Math.min(expected, RUN_ENTRIES), 4L * size));
             spans = Arrays.copyOf(spans, orders.length);
         }
         spans[size] = body.length() > longestShort ? addLeaf(order, body) : addToPage(body);
@@ -82,25 +101,48 @@ public final class TreeLoader {
         return pageIndex << 32 | (long) start << 16 | filled;
     }
 
+    private void endRun() {
+        var leaves = new ArrayDeque<byte[]>();
+        sortInto(leaves::add);
+        if (runs == null) {
+            runs = new LeafMerge();
+        }
+        runs.add(leaves);
+        lengthOfRuns = length;
+        size = 0;
+        pages.clear();
+        filled = page.length;
+    }
+
     public ByteTree build() {
-        PairSort.sort(orders, spans, size);
         if (length <= ByteTree.SMALL_BYTES) {
+            PairSort.sort(orders, spans, size);
             return empty.changed(leaf(0, size, (int) length), length);
         }
         var leaves = new Row(16);
+        if (runs == null) {
+            sortInto(leaves::add);
+        } else {
+            endRun();
+            runs.into(leaves::add);
+        }
+        return empty.changed(leaves, length);
+    }
+
+    private void sortInto(Consumer<byte[]> leaves) {
+        PairSort.sort(orders, spans, size);
         var from = 0;
         var taken = 0;
         for (var rank = 0; rank < size; rank++) {
             var more = slot + bytes(spans[rank]);
             if (rank > from && more > TreeLeaf.LONGEST - TreeLeaf.HEADER - taken) {
-                leaves.add(leaf(from, rank, taken));
+                leaves.accept(leaf(from, rank, taken));
                 from = rank;
                 taken = 0;
             }
             taken += more;
         }
-        leaves.add(leaf(from, size, taken));
-        return empty.changed(leaves, length);
+        leaves.accept(leaf(from, size, taken));
     }
 
     /// @param taken the length of these entries, with their slots

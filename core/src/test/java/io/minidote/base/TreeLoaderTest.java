@@ -16,7 +16,9 @@ class TreeLoaderTest {
         "90, 20",
         "5000, 30",
         "2000, 700",
-        "20, 70000"
+        "20, 70000",
+        "1200, 70000",
+        TreeLoader.RUN_ENTRIES + 900 + ", 3"
     })
     void hasTheEntriesOfATreeThatGotThemOneByOne(int count, int longest) {
         compare(ByteTree.NARROW, count, longest);
@@ -30,7 +32,7 @@ class TreeLoaderTest {
         for (var i = 0; i < count; i++) {
             var bits = i % 3 == 0 ? -random.nextInt(3) : random.nextLong() >> random.nextInt(40);
             var order = empty.isWide ? bits : Integer.toUnsignedLong((int) bits);
-            var name = Bytes.of(10_000 + i);
+            var name = Bytes.of(1_000_000 + i);
             var value = new byte[random.nextInt(longest)];
             random.nextBytes(value);
             var body = new ByteWriter();
