@@ -63,7 +63,7 @@ final class RehearseCommand implements Callable<Integer> {
         } finally {
             Folders.delete(folder);
         }
-        SampleLoad.run();
+        SampleLoad.run(() -> true);
         return ExitCode.OK.number();
     }
 

@@ -64,7 +64,7 @@ class WarmUpTest {
 
     @Test
     void theSampleLoadLeavesNoThreadOfItsReplicas() throws IOException, InterruptedException {
-        SampleLoad.run();
+        SampleLoad.run(() -> true);
 
         await().untilAsserted(() ->
                 assertThat(Thread.getAllStackTraces().keySet())

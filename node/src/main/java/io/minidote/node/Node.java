@@ -513,6 +513,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return status().map(status -> NodeStatistics.of(Reports.status(this, status), loop()));
     }
 
+    /// The number of updates of clients since the start.
+    public long answeredUpdates() {
+        return loop().gateway().updates().counts().stream().mapToLong(Long::longValue).sum();
+    }
+
     public Readiness readiness() {
         return started().readiness;
     }

@@ -8,6 +8,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /// Common Redis commands, sent to two replicas in memory. These have no port and no file, and share
@@ -69,15 +70,16 @@ public final class SampleLoad {
 
     private SampleLoad() {}
 
+    /// @param continues is asked before each round
     /// @throws IOException if a command fails
-    public static void run() throws IOException, InterruptedException {
+    public static void run(BooleanSupplier continues) throws IOException, InterruptedException {
         Unlogged.run(() -> {
             var replicas = Minidote.inMemory(List.of("sample-a", "sample-b"));
             try (var first = replicas.getFirst();
                     var _ = replicas.getLast();
                     var door = RedisDoor.withoutPort(first.node());
                     var client = door.connect("sample")) {
-                for (var round = 0; round < ROUNDS; round++) {
+                for (var round = 0; round < ROUNDS && continues.getAsBoolean(); round++) {
                     send(client, round);
                 }
             }

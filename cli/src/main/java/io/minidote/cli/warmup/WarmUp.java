@@ -9,7 +9,8 @@ import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the [SampleLoad] once at a member of a cluster, unless it has both own and remote updates.
+/// Runs the [SampleLoad] once at a member of a cluster, unless both its clients and its peers
+/// write.
 ///
 /// A failover, or the end of an import, brings all clients at once. The JVM has then not linked or
 /// compiled their commands, and they would wait for that.
@@ -17,8 +18,8 @@ public final class WarmUp {
     private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
-    /// Code counts as warm after this number of updates.
-    private static final long MANY_UPDATES = 1_000;
+    /// From this number of updates on, clients or peers count as writing.
+    private static final long MANY_UPDATES = 100;
 
     /// With less data, a node is worth the work only if it follows its peers for [#LONG_LOOKS].
     private static final long MUCH_DATA = 128 << 20;
@@ -57,14 +58,13 @@ public final class WarmUp {
         try {
             do {
                 Thread.sleep(LOOK_EVERY);
-                if (node.ended().isDone()
-                        || Math.min(ownUpdates(), remoteUpdates()) >= MANY_UPDATES) {
+                if (!isNeeded()) {
                     return;
                 }
                 looks = node.serving() instanceof Serving.Yes ? looks + 1 : 0;
             } while (!isDue());
             var began = System.nanoTime();
-            SampleLoad.run();
+            SampleLoad.run(this::isNeeded);
             LOG.info(
                     "warmed up for clients in {} ms",
                     Duration.ofNanos(System.nanoTime() - began).toMillis());
@@ -75,12 +75,14 @@ public final class WarmUp {
         }
     }
 
-    private long ownUpdates() {
-        return node.view().clock().get(self) - atStart.get(self);
+    private boolean isNeeded() {
+        return !node.ended().isDone()
+                && Math.min(node.answeredUpdates(), remoteUpdates()) < MANY_UPDATES;
     }
 
     private long remoteUpdates() {
-        return node.view().clock().total() - atStart.total() - ownUpdates();
+        var now = node.view().clock();
+        return now.total() - now.get(self) - (atStart.total() - atStart.get(self));
     }
 
     private boolean isDue() {
