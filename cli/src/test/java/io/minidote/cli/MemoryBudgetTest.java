@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import redis.clients.jedis.Jedis;
+import redis.clients.jedis.exceptions.JedisDataException;
 
 /// A node with 512 MiB stays below 90 % of them, and keeps all that it has acknowledged.
 @Tag("slow")
@@ -117,12 +118,16 @@ class MemoryBudgetTest {
     void oneSetOfShortMembersThatFillsTheNodeOpensAgain() throws Exception {
         var members = 7_000_000;
         try (var client = connect()) {
-            for (var from = 0; from < members; from += 100_000) {
-                client.sadd(
-                        "set",
-                        IntStream.range(from, from + 100_000)
+            for (var from = 0; from < members; from += 25_000) {
+                var some =
+                        IntStream.range(from, from + 25_000)
                                 .mapToObj(Integer::toString)
-                                .toArray(String[]::new));
+                                .toArray(String[]::new);
+                // A large request may be refused until the next collection.
+                await().atMost(PATIENCE)
+                        .pollDelay(Duration.ZERO)
+                        .ignoreException(JedisDataException.class)
+                        .untilAsserted(() -> client.sadd("set", some));
             }
             client.save();
         }

@@ -158,6 +158,8 @@ class LargeMapResetTest {
         var stamp = next(A);
         var named = encode(new Operation.Reset(), 1);
         var unnamed = encode(new Operation.Reset(), 2);
+        assertThat(saved().prepare(new Operation.Reset(), A, 2))
+                .isEqualTo(map.prepare(new Operation.Reset(), A, 2));
         disturb(random);
         for (var i = 0; i < concurrent; i++) {
             update(B, string(random.nextInt(2 * ResetIndex.FROM), assign));

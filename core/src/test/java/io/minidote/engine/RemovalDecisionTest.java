@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /// Members that are gone for good are forgotten, while others write and join.
@@ -365,9 +366,19 @@ class RemovalDecisionTest extends RemovalScenario {
         var cluster = Cluster.running("a", "b", "c");
         cluster.machine("a").update(increment(7));
         cluster.settle();
+
+        var requests = new AtomicInteger();
+        cluster.fate =
+                message ->
+                        switch (message.content()) {
+                            case PeerMessage.AskToJoin _ when requests.get() == 0 -> List.of();
+                            case PeerMessage.AskForState ask
+                                    when ask.transfer() == 0 && requests.incrementAndGet() > 1 ->
+                                    List.of();
+                            default -> List.of(message);
+                        };
         cluster.wipe("c", 30);
-        cluster.introduce("a", "b", "c");
-        cluster.pass(500);
+        cluster.settle();
         assertThat(cluster.machine("c").value(COUNTER)).isEqualTo(7L);
     }
 }
