@@ -31,9 +31,10 @@ final class LogReplay implements Consumer<Frame> {
     private static final int BATCH = 512;
 
     /// Maximum bytes of the frames in a batch, except for its last one.
-    private static final int BATCH_BYTES = 1 << 20;
+    private static final int BATCH_BYTES = 128 << 10;
 
-    /// Old versions are dropped when tables have this many bytes of them, and after as much log.
+    /// Old versions are dropped when tables have this many bytes of them, and after [#BATCH_BYTES]
+    /// of log. Those can replace a hundred times their size in a large collection.
     private static final int OLD_BYTES = 4 << 20;
 
     /// Maximum batches that wait to be applied.
@@ -117,7 +118,7 @@ final class LogReplay implements Consumer<Frame> {
     private void replay(List<Tagged<Transaction>> next, long length) {
         replica.replay(next);
         sinceDrop += length;
-        if (Math.max(sinceDrop, tables.oldBytes()) >= OLD_BYTES) {
+        if (sinceDrop >= BATCH_BYTES || tables.oldBytes() >= OLD_BYTES) {
             sinceDrop = 0;
             if (replica.recovered() != saved && saved != Objects.NONE) {
                 saved.takeBack("the log has newer data");
