@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.base.Bytes;
+import io.minidote.base.PersistentMap;
 import io.minidote.client.Reply;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
@@ -16,11 +18,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -116,12 +120,18 @@ class MemoryBudgetTest {
 
     @Test
     void oneSetOfShortMembersThatFillsTheNodeOpensAgain() throws Exception {
-        var members = 7_000_000;
+        // Members in the order of their places are added quickly. The last ones leave much garbage.
+        var ordered =
+                LongStream.range(0, 6_400_000)
+                        .map(i -> PersistentMap.place(Bytes.of(i)) << 24 | i)
+                        .sorted()
+                        .map(each -> each & 0xFF_FFFF);
+        var members = LongStream.concat(ordered, LongStream.range(6_400_000, 7_000_000)).toArray();
         try (var client = connect()) {
-            for (var from = 0; from < members; from += 25_000) {
+            for (var from = 0; from < members.length; from += 50_000) {
                 var some =
-                        IntStream.range(from, from + 25_000)
-                                .mapToObj(Integer::toString)
+                        Arrays.stream(members, from, from + 50_000)
+                                .mapToObj(Long::toString)
                                 .toArray(String[]::new);
                 // A large request may be refused until the next collection.
                 await().atMost(PATIENCE)
@@ -129,14 +139,22 @@ class MemoryBudgetTest {
                         .ignoreException(JedisDataException.class)
                         .untilAsserted(() -> client.sadd("set", some));
             }
-            client.save();
         }
+        assertWithinBudget();
+        kill();
+        Files.delete(node.place().log());
+        start(); // replays the log
+        try (var client = connect()) {
+            client.bgsave();
+        }
+        await().atMost(PATIENCE)
+                .until(() -> Files.readString(node.place().log()).contains("wrote a snapshot"));
         assertWithinBudget();
         kill();
         start();
 
         try (var client = connect()) {
-            assertThat(client.scard("set")).isEqualTo(members);
+            assertThat(client.scard("set")).isEqualTo(members.length);
         }
         assertWithinBudget();
     }

@@ -134,7 +134,7 @@ final class G1Heap implements HeapRoom.Heap {
     /// G1 applies its shares to the memory in use near the end of the marking, new objects
     /// included. So the shares follow that memory meanwhile.
     @Override
-    public void mark(long leastSize, long mostSize) throws InterruptedException {
+    public synchronized void mark(long leastSize, long mostSize) throws InterruptedException {
         var marking = Thread.ofPlatform().daemon().name("minidote-mark").start(System::gc);
         do {
             // The heap may grow between the two calls.
@@ -143,6 +143,17 @@ final class G1Heap implements HeapRoom.Heap {
                     freePercent(used, leastSize),
                     Math.max(LEAST_FREE_PERCENT, freePercent(used, mostSize)));
         } while (!marking.join(ADJUST_EVERY));
+    }
+
+    /// Frees the garbage between live objects, too. Markings alone never would: each cancels the
+    /// collections that follow the one before.
+    synchronized void collect() {
+        System.gc();
+        try {
+            compact(true);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private static int freePercent(long used, long size) {

@@ -80,6 +80,7 @@ final class MemoryWatch {
             }
             return;
         }
+        FreeHeap.collectWith(heap.get()::collect);
         if (plan.total() > 0) {
             if (plan.total() < MemoryPlan.LEAST_TOTAL) {
                 LOG.warn(

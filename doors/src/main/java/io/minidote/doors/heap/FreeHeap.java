@@ -12,6 +12,8 @@ public final class FreeHeap {
     /// The part of the largest heap for which the process has no memory.
     private static volatile long withheld;
 
+    private static volatile Runnable collection = System::gc;
+
     public static final HeapBudget BUDGET =
             new HeapBudget(
                     Runtime.getRuntime().maxMemory(),
@@ -19,7 +21,7 @@ public final class FreeHeap {
                             Runtime.getRuntime().totalMemory()
                                     - Runtime.getRuntime().freeMemory()
                                     + withheld,
-                    System::gc);
+                    () -> collection.run());
 
     /// A growing collection is checked at each multiple of this size.
     private static final int STRIDE = 1 << 14;
@@ -29,6 +31,11 @@ public final class FreeHeap {
     /// Sets the size to which the heap may grow at present.
     public static void limitTo(long bytes) {
         withheld = Math.max(0, BUDGET.heap() - BUDGET.reserve() - bytes);
+    }
+
+    /// Replaces [System#gc] before a refusal.
+    public static void collectWith(Runnable whole) {
+        collection = whole;
     }
 
     public static void require(long bytes) {
