@@ -61,6 +61,7 @@ class MemberAwayTest {
         checkers.add(new SessionsStayFew());
         var run = new Run(checkers, Setup.PLAIN);
         var network = new Network(run, chance.split(), chance.split(), maker);
+        network.calm(); // lasting losses can keep a second member from its state transfer
         var nodes = new Nodes(3, run, network, chance.split(), maker);
         nodes.forEach(node -> run.agenda.in(0, node::start));
         run.agenda.in(BEGIN, () -> network.cutOff("c"));
@@ -105,7 +106,7 @@ class MemberAwayTest {
 
     @Test
     void expiredSessionsDoNotPileUpWhileAMemberIsAway() {
-        for (var seed = 1; seed <= 2; seed++) {
+        for (var seed = 1; seed <= 4; seed++) {
             var each = seed;
             assertThatCode(() -> run(each, Subject::real))
                     .as("seed " + seed)
