@@ -9,7 +9,8 @@ public enum Release {
     /// It assumes that all members accept them, and announces nothing. For tests that expect exact
     /// clocks: an announcement is a transaction like any other.
     ASSUMED,
-
+    /// It behaves like a member of the release with format level 4. For the simulator.
+    LEVEL_FOUR,
     /// It behaves like a member of the release with format level 3. For the simulator.
     LEVEL_THREE,
 
@@ -27,6 +28,7 @@ public enum Release {
     public int level() {
         return switch (this) {
             case ANNOUNCED, ASSUMED -> Upgrade.LEVEL;
+            case LEVEL_FOUR -> 4;
             case LEVEL_THREE -> 3;
             case LEVEL_TWO -> 2;
             case LEVEL_ONE -> 1;

@@ -54,7 +54,7 @@ public record Upgrade(
         MemberSites sites) {
 
     /// The format level of this release. The first release has 0.
-    public static final int LEVEL = 4;
+    public static final int LEVEL = 5;
 
     /// Holds the announcements; reserved for them.
     public static final Bytes BUCKET = Bytes.of("minidote:releases");
