@@ -70,6 +70,7 @@ public final class Replica {
     private final StateRequests stateRequests;
     private final IdentityHandler identityHandler;
     private final RemoteApplier remoteApplier;
+    private final MergeHandler mergeHandler;
     private final ExpiryCollector expiryCollector;
     private final Acknowledgements acknowledgements;
     private final StrongHandler strongHandler;
@@ -120,6 +121,9 @@ public final class Replica {
                         faultHandler,
                         strongHandler,
                         lender);
+        mergeHandler =
+                new MergeHandler(
+                        context, removalHandler, writer.evictor, faultHandler, remoteApplier);
         acknowledgements = new Acknowledgements(context);
     }
 
@@ -346,7 +350,7 @@ public final class Replica {
             case Input.Fetched(var fetch, var frames, var wholeFrom) ->
                     context.antiEntropy().fetched(fetch, frames, wholeFrom);
             case Input.StateRead read -> context.donor.read(read);
-            case Input.Drafted(var slice) -> remoteApplier.drafted(slice);
+            case Input.Drafted(var slice) -> mergeHandler.drafted(slice);
             case Input.Capture() -> captureWanted = true;
             case Input.FoundCluster() -> context.joinDecision.declareAlone();
             case Input.Forget forget -> removalHandler.forget(forget);
@@ -487,8 +491,8 @@ public final class Replica {
             case PeerMessage.Pull pull -> context.antiEntropy().pulled(from, pull);
             case PeerMessage.Probe probe -> remoteApplier.probed(from, probe);
             case PeerMessage.Echo(var number) -> context.transit.echoed(from.name(), number);
-            case PeerMessage.Pruned pruned -> remoteApplier.pruned(from, pruned);
-            case PeerMessage.State chunk -> remoteApplier.state(from, chunk);
+            case PeerMessage.Pruned pruned -> mergeHandler.pruned(from, pruned);
+            case PeerMessage.State chunk -> mergeHandler.state(from, chunk);
             case PeerMessage.AskForState ask -> stateRequests.asked(from, ask);
             case PeerMessage.AskForRights question -> rightsHandler.asked(from, question);
             case PeerMessage.RunsKnown known -> identityHandler.compare(from, known);
@@ -618,7 +622,7 @@ public final class Replica {
                         context.settings.memory().reserve(),
                         writer.outOfMemory(),
                         remoteApplier.droppedForMemory(),
-                        remoteApplier.lacksMemory(),
+                        mergeHandler.lacksMemory(),
                         context.settings.eviction().policy(),
                         context.settings.eviction().evicted()),
                 new Status.States(
