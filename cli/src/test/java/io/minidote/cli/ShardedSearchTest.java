@@ -7,6 +7,7 @@ import io.minidote.client.RespConnection;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -24,7 +25,7 @@ class ShardedSearchTest {
     @TempDir Path folder;
 
     /// A `·` is a blank inside a word.
-    private static String call(RespConnection connection, String line) throws IOException {
+    static String call(RespConnection connection, String line) throws IOException {
         return text(
                 connection.call(
                         Stream.of(line.split(" ")).map(word -> word.replace('·', ' ')).toList()));
@@ -70,6 +71,7 @@ class ShardedSearchTest {
             assertThat(call(first, "FT.TAGVALS i t")).isEqualTo("[t0 t1]");
             assertThat(call(first, "FT.INFO i")).contains("num_docs 9 ");
             call(first, "ACL SETUSER ann on nopass +@search ~k[12]");
+            shards.call(1, 0, "ACL", "SETUSER", "ann", "on", "+@search", "~k[12]");
             try (var ann = shards.connect(0, 0)) {
                 call(ann, "AUTH ann any");
                 assertThat(call(ann, "FT.SEARCH i * NOCONTENT")).isEqualTo("[2 k1 k2]");
@@ -110,5 +112,105 @@ class ShardedSearchTest {
             ShardsInTest.eventually(
                     () -> assertThat(call(reader, "FT.SEARCH i *")).isEqualTo("[1 k1 [n 1]]"));
         }
+    }
+
+    @Test
+    void eachShardAppliesItsOwnRights() throws IOException {
+        try (var shards = ShardsInTest.serving(folder, 2, 1, Map.of());
+                var first = shards.connect(0, 0);
+                var second = shards.connect(1, 0);
+                var ann = shards.connect(0, 0)) {
+            call(first, "FT.CREATE i SCHEMA t TAG");
+            call(first, "FT.ALIASADD a i");
+            assertThat(call(first, "HSET k2 t near")).isEqualTo("1");
+            assertThat(call(second, "HSET k1 t secret")).isEqualTo("1");
+            call(first, "ACL SETUSER ann on nopass +@all ~*");
+            call(ann, "AUTH ann any");
+            var reads =
+                    List.of(
+                            "FT.SEARCH i *",
+                            "FT.AGGREGATE i * LOAD *",
+                            "FT.TAGVALS i t",
+                            "FT.INFO i");
+            var edits =
+                    List.of(
+                            "FT.CREATE j SCHEMA t TAG",
+                            "FT._CREATEIFNX j SCHEMA t TAG",
+                            "FT.ALTER i SCHEMA ADD u TAG",
+                            "FT._ALTERIFNX i SCHEMA ADD u TAG",
+                            "FT.DROPINDEX i DD",
+                            "FT._DROPINDEXIFX a",
+                            "FT.DROP i",
+                            "FT._DROPIFX i",
+                            "FT.ALIASADD b i",
+                            "FT._ALIASADDIFNX b i",
+                            "FT.ALIASUPDATE b i",
+                            "FT.ALIASDEL a",
+                            "FT._ALIASDELIFX a");
+            var all = Stream.concat(reads.stream(), edits.stream()).toList();
+            var local = Stream.of("FT._LIST", "FT.CURSOR", "FT.CONFIG");
+            assertThat(
+                            call(first, "ACL CAT search")
+                                    .replaceAll("[\\[\\]]", "")
+                                    .toUpperCase(Locale.ROOT)
+                                    .split(" "))
+                    .containsExactlyInAnyOrderElementsOf(
+                            Stream.concat(all.stream(), local)
+                                    .map(line -> line.split(" ")[0])
+                                    .toList());
+
+            for (var change :
+                    List.of("DELUSER ann", "SETUSER ann off +@all ~*", "SETUSER ann on -@search")) {
+                call(second, "ACL " + change);
+                for (var line : all) {
+                    assertThat(call(ann, line))
+                            .as(line)
+                            .matches("NOPERM User ann .* at the shard s2");
+                }
+            }
+            call(second, "ACL SETUSER ann +@all resetkeys ~other:*");
+            for (var line : reads) {
+                assertThat(call(ann, line)).as(line).startsWith("[").doesNotContain("secret");
+            }
+            for (var line : edits) {
+                assertThat(call(ann, line)).as(line).startsWith("NOPERM");
+            }
+            assertThat(call(first, "FT._LIST")).isEqualTo("[i]");
+            call(second, "ACL SETUSER ann ~k1");
+            assertThat(call(ann, "FT.TAGVALS a t")).isEqualTo("[near secret]");
+        }
+    }
+
+    @Test
+    void differingDefinitionsAreNamedAndCanBeRepaired() throws IOException {
+        try (var shards = ShardsInTest.serving(folder, 2, 1, Map.of());
+                var ann = shards.connect(0, 0);
+                var admin = shards.connect(1, 0)) {
+            var mine = "PREFIX 1 mine: SCHEMA t TAG";
+            var docs = "PREFIX 1 doc: SCHEMA t TAG";
+            for (var each : List.of(ann, admin)) {
+                call(each, "ACL SETUSER ann on nopass +@all ~mine:*");
+            }
+            call(ann, "AUTH ann any");
+            assertThat(call(admin, "HSET doc:{k1} t x")).isEqualTo("1");
+            createAtOneShard(ann, "j " + mine);
+            assertThat(call(admin, "FT.CREATE j " + docs)).contains("s1 has", mine, docs);
+            assertThat(call(admin, "FT._LIST")).isEqualTo("[]");
+            createAtOneShard(admin, "j " + docs);
+            assertThat(call(ann, "FT.DROPINDEX j DD")).startsWith("NOPERM").contains(mine, docs);
+            assertThat(call(ann, "FT.DROPINDEX j")).startsWith("NOPERM");
+            for (var line : List.of("FT.SEARCH j *", "FT.DROPINDEX j DD")) {
+                assertThat(call(admin, line)).contains(mine, docs, "without DD");
+            }
+            assertThat(call(admin, "FT.DROPINDEX j")).isEqualTo("OK");
+            assertThat(call(admin, "FT.CREATE j " + docs)).isEqualTo("OK");
+            assertThat(call(admin, "FT.SEARCH j * NOCONTENT")).isEqualTo("[1 doc:{k1}]");
+        }
+    }
+
+    static void createAtOneShard(RespConnection connection, String index) throws IOException {
+        call(connection, "MULTI");
+        call(connection, "FT.CREATE " + index);
+        assertThat(call(connection, "EXEC")).isEqualTo("[OK]");
     }
 }

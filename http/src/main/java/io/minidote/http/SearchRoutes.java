@@ -21,6 +21,7 @@ import io.minidote.search.service.Census;
 import io.minidote.search.service.IndexEdit;
 import io.minidote.search.service.Lookup;
 import io.minidote.search.service.ReplicaFailure;
+import io.minidote.search.service.SearchCaller;
 import io.minidote.search.service.SearchService;
 import io.minidote.state.StoredIndex;
 import io.minidote.state.View;
@@ -125,6 +126,12 @@ record SearchRoutes(HttpBackend backend, ReplicaRequests replica) {
         return call.user().flatMap(identity -> identity.in(UserData.of(view)));
     }
 
+    private static SearchCaller caller(Call call, String command) {
+        return call.user()
+                .map(user -> new SearchCaller(user.name(), command))
+                .orElse(SearchCaller.NODE);
+    }
+
     private Reply list(Call call) {
         var reply = Json.object();
         var indexes = reply.putArray("indexes");
@@ -211,6 +218,7 @@ record SearchRoutes(HttpBackend backend, ReplicaRequests replica) {
             var _ =
                     service.edit(
                             edit,
+                            caller(call, command),
                             prefix ->
                                     backend.users().isEmpty()
                                             || SearchRights.mayWrite(user, command, prefix));
@@ -273,6 +281,7 @@ record SearchRoutes(HttpBackend backend, ReplicaRequests replica) {
                                 backend.users().isEmpty()
                                         ? Visibility.ALL
                                         : SearchRights.visibility(user(call, view), kind.command()),
+                                caller(call, kind.command()),
                                 ShardRouting.otherShards());
         try (var opened = service.open(List.of(lookup.apply(replica.access().view())))) {
             var page = service.run(opened, lookup.apply(opened.view())).page();

@@ -16,6 +16,7 @@ import io.minidote.search.service.Census;
 import io.minidote.search.service.IndexEdit;
 import io.minidote.search.service.Lookup;
 import io.minidote.search.service.ReplicaFailure;
+import io.minidote.search.service.SearchCaller;
 import io.minidote.search.service.SearchService;
 import io.minidote.state.StoredIndex;
 import java.util.Collections;
@@ -159,6 +160,7 @@ public final class Search {
                 StoredIndex.index(Bytes.of(bucket), Bytes.of(index)),
                 words,
                 Visibility.ALL,
+                SearchCaller.NODE,
                 "");
     }
 
@@ -180,6 +182,7 @@ public final class Search {
                 service.edit(
                         new IndexEdit(
                                 kind, Bytes.of(bucket), Bytes.of(name), SearchQuery.bytes(words)),
+                        SearchCaller.NODE,
                         _ -> true));
     }
 

@@ -33,6 +33,9 @@ record EditCommands(Node node, CommandGroup group) {
     private record Outcome(Answer reply, VectorClock wrote) {}
 
     List<Command> rows() {
+        var dangerous =
+                new EditCommands(
+                        node, new CommandGroup(group, Fact.categories("dangerous", "slow")));
         return Stream.of(
                         rows(
                                 "create",
@@ -48,14 +51,14 @@ record EditCommands(Node node, CommandGroup group) {
                                 Manner.ADDS,
                                 "Adds fields to an index.",
                                 EditCommands::alter),
-                        rows(
+                        dangerous.rows(
                                 "dropindex",
                                 "ifx",
                                 "index [DD]",
                                 Manner.TAKES,
                                 "Drops an index; with DD also its keys.",
                                 request -> drop(request, false)),
-                        rows(
+                        dangerous.rows(
                                 "drop",
                                 "ifx",
                                 "index [KEEPDOCS]",
@@ -117,7 +120,12 @@ record EditCommands(Node node, CommandGroup group) {
                                 apply(
                                         parse.apply(request),
                                         mayRepeat,
-                                        edit -> SearchService.of(node).edit(edit, author(request))))
+                                        edit ->
+                                                SearchService.of(node)
+                                                        .edit(
+                                                                edit,
+                                                                SearchRights.caller(request),
+                                                                author(request))))
                         .writing()
                         .changing((writing, request) ->
                                 SearchReplies.guarded(() ->
@@ -165,8 +173,14 @@ record EditCommands(Node node, CommandGroup group) {
                                                 SearchService.of(node)
                                                         .answer(
                                                                 request.word(1),
-                                                                SearchRights::visibility,
-                                                                author(request))),
+                                                                new SearchRights.ForOtherShards(
+                                                                        request,
+                                                                        node.shard()
+                                                                                .map(own ->
+                                                                                        own.map()
+                                                                                                .own()
+                                                                                                .name())
+                                                                                .orElse("")))),
                                         VectorClock.EMPTY)),
                         new Fact.OtherKeys(
                                 _ -> List.of(new Access.KeyUse(Bytes.EMPTY, true, true, true))));

@@ -111,6 +111,7 @@ record PreparedSearches(Node node) implements Fact.Preparation {
                 StoredIndex.index(request.bucket(), request.word(1)),
                 request.from(2),
                 SearchRights.visibility(request, UserData.of(view)),
+                SearchRights.caller(request),
                 token);
     }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /// The blocking calls to the replica and to the other shards.
 final class Calls {
@@ -25,6 +26,8 @@ final class Calls {
     /// Waiting threads cost little.
     static final Executor WAITING =
             task -> Thread.ofVirtual().name("minidote-search-request").start(task);
+
+    private static final int MOST_QUOTED = 64;
 
     private final Node node;
     volatile ShardTransport transport =
@@ -94,7 +97,25 @@ final class Calls {
                 .toList();
     }
 
-    private Bytes call(Shard shard, Bytes message) {
+    /// Names the definitions of an index or alias at this shard and at the asking one.
+    String difference(Bytes name, List<Bytes> own, List<Bytes> other) {
+        var shards = node.shards();
+        return "the index %s differs between shards: %s has %s%s"
+                .formatted(
+                        SearchException.shortened(name),
+                        shards == null ? "this node" : shards.own().name(),
+                        own.isEmpty() ? "none" : quoted(own),
+                        other.isEmpty() ? "" : " instead of " + quoted(other));
+    }
+
+    private static String quoted(List<Bytes> words) {
+        return words.stream()
+                .limit(MOST_QUOTED)
+                .map(SearchException::shortened)
+                .collect(Collectors.joining(" ", "`", words.size() > MOST_QUOTED ? " ...`" : "`"));
+    }
+
+    Bytes call(Shard shard, Bytes message) {
         try {
             return transport.call(shard, message);
         } catch (IOException failed) {

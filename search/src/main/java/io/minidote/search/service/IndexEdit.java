@@ -163,7 +163,7 @@ public record IndexEdit(Kind kind, Bytes bucket, Bytes name, List<Bytes> words) 
                 .findFirst();
     }
 
-    Target target(Registers stored, Bytes called, Author author) {
+    private Target target(Registers stored, Bytes called, Author author) {
         // Clients compare both spellings.
         var target =
                 find(stored, called)
@@ -175,6 +175,26 @@ public record IndexEdit(Kind kind, Bytes bucket, Bytes name, List<Bytes> words) 
                                                 : "Unknown Index name"));
         requireRights(target.definition, author);
         return target;
+    }
+
+    /// Checks the rights as [#apply] does, without a change.
+    void requireRights(Registers stored, Author author) {
+        if (kind == Kind.CREATE) {
+            requireRights(Definition.parse(words), author);
+            return;
+        }
+        Stream.concat(Stream.of(name), kind == Kind.ALTER ? Stream.empty() : words.stream())
+                .flatMap(called -> find(stored, called).stream())
+                .forEach(target -> requireRights(target.definition, author));
+    }
+
+    /// Whether it would create its name with another meaning than the present one.
+    boolean contradicts(Target present) {
+        return switch (kind) {
+            case CREATE -> present.definition.hash() != Definition.parse(words).hash();
+            case ADD_ALIAS -> !words.contains(present.place.name());
+            case ALTER, DROP, DROP_WITH_KEYS, UPDATE_ALIAS, DELETE_ALIAS -> false;
+        };
     }
 
     private static void requireRights(Definition definition, Author author) {

@@ -6,32 +6,49 @@ import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.node.Node;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
+import io.minidote.search.index.Visibility;
 import io.minidote.search.query.Effort;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.schema.Source;
+import io.minidote.shard.Shard;
 import io.minidote.state.StoredIndex;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// Applies an edit at this shard, and then at the others. A repetition completes an edit that has
-/// reached only some of them.
+/// Lets the other shards check an edit, applies it at this shard, and then at the others. A
+/// repetition completes an edit that has reached only some of them.
 record IndexEdits(Node node, Calls calls) {
 
+    static final String REPAIR = "drop it by FT.DROPINDEX without DD, and create it again";
+
     /// @throws SearchException if it was refused, if no shard needed it, or if a shard has failed
-    VectorClock everywhere(IndexEdit edit, IndexEdit.Author author, Effort effort) {
+    VectorClock everywhere(
+            IndexEdit edit, SearchCaller caller, IndexEdit.Author author, Effort effort) {
+        var stored = published();
+        var present = edit.find(stored, edit.name());
+        var sender =
+                new ShardMessage.Sender(
+                        caller, present.map(index -> index.definition().words()).orElse(List.of()));
+        if (!calls.otherShards().isEmpty() && present.filter(edit::contradicts).isEmpty()) {
+            edit.requireRights(stored, author);
+            checkOthers(new ShardMessage.Change(edit, true, sender), author, effort);
+        }
         var clock = node.view().clock();
         SearchException needless = null;
         try {
-            clock = here(edit, author);
+            clock = here(edit, stored, author);
         } catch (SearchException refused) {
             if (!mayBeRepetition(edit, refused, author)) {
                 throw refused;
             }
             needless = refused;
         }
-        for (var reply : calls.askOthers(new ShardMessage.Change(edit))) {
+        for (var reply : calls.askOthers(new ShardMessage.Change(edit, false, sender))) {
             try {
                 var _ = ShardMessage.page(Calls.join(reply), effort);
                 needless = null;
@@ -47,18 +64,100 @@ record IndexEdits(Node node, Calls calls) {
         return clock;
     }
 
+    /// An unreachable shard prevents only the deletion of keys. It checks other edits when they
+    /// reach it.
+    private void checkOthers(ShardMessage.Change check, IndexEdit.Author author, Effort effort) {
+        var kind = check.edit().kind();
+        var deletes = kind == IndexEdit.Kind.DROP_WITH_KEYS;
+        var replies = calls.askOthers(check).iterator();
+        for (var shard : calls.otherShards()) {
+            try {
+                var _ = ShardMessage.page(Calls.join(replies.next()), effort);
+            } catch (SearchException refused) {
+                if (refused.getMessage().equals(ShardMessage.UNKNOWN_VERSION)) {
+                    if (deletes || (kind == IndexEdit.Kind.DROP && !author.mayWrite(Bytes.EMPTY))) {
+                        requireSameIndex(shard, check, effort);
+                    }
+                } else if (deletes || refused.reason() != SearchException.Reason.NOT_READY) {
+                    throw refused;
+                }
+            }
+        }
+    }
+
+    /// A shard of release 4b7549be compares definitions only for a lookup.
+    private void requireSameIndex(Shard shard, ShardMessage.Change check, Effort effort) {
+        var sender = check.sender();
+        if (!sender.definition().isEmpty()) {
+            var info =
+                    new Lookup(
+                            Lookup.Kind.INFO,
+                            StoredIndex.index(check.edit().bucket(), check.edit().name()),
+                            List.of(),
+                            Visibility.ALL,
+                            sender.caller(),
+                            "");
+            var read =
+                    new ShardMessage.Read(
+                            info, Definition.parse(sender.definition()).hash(), sender);
+            var _ = ShardMessage.page(calls.call(shard, read.encode()), effort);
+        }
+    }
+
+    /// Checks or applies the edit of another shard's client.
+    void answer(ShardMessage.Change change, IndexEdit.Author author) {
+        var edit = change.edit();
+        var stored = published();
+        var difference =
+                edit.find(stored, edit.name()).flatMap(present -> difference(change, present));
+        try {
+            edit.requireRights(stored, author);
+        } catch (SearchException denied) {
+            throw new SearchException(
+                    denied.reason(),
+                    denied.getMessage()
+                            + " at each shard"
+                            + difference.map(text -> "; " + text).orElse(""));
+        }
+        if (difference.isPresent()) {
+            throw new SearchException(SearchException.Reason.INVALID, difference.get());
+        }
+        if (!change.isCheck()) {
+            var _ = here(edit, stored, author);
+        }
+    }
+
+    /// A plain drop accepts any definition, because it is the repair.
+    private Optional<String> difference(ShardMessage.Change change, IndexEdit.Target present) {
+        var edit = change.edit();
+        var own = present.definition();
+        if (edit.contradicts(present)) {
+            return Optional.of(
+                    edit.kind() == IndexEdit.Kind.CREATE
+                            ? calls.difference(edit.name(), own.words(), edit.words())
+                                    + "; "
+                                    + REPAIR
+                            : calls.difference(
+                                            edit.name(),
+                                            List.of(present.place().name()),
+                                            edit.words())
+                                    + "; move the alias by FT.ALIASUPDATE");
+        }
+        var other = change.sender().definition();
+        return edit.kind() == IndexEdit.Kind.DROP_WITH_KEYS
+                        && !other.isEmpty()
+                        && Definition.parse(other).hash() != own.hash()
+                ? Optional.of(calls.difference(edit.name(), own.words(), other) + "; " + REPAIR)
+                : Optional.empty();
+    }
+
     private boolean mayBeRepetition(
             IndexEdit edit, SearchException refused, IndexEdit.Author author) {
-        var present = edit.find(this::published, edit.name());
         return refused.reason() == edit.reasonOfRepetition()
                 && switch (edit.kind()) {
-                    case CREATE ->
-                            present.filter(index ->
-                                            index.definition().hash()
-                                                    == Definition.parse(edit.words()).hash())
-                                    .isPresent();
-                    case ADD_ALIAS, UPDATE_ALIAS ->
-                            present.filter(index -> edit.words().contains(index.place().name()))
+                    case CREATE, ADD_ALIAS, UPDATE_ALIAS ->
+                            edit.find(published(), edit.name())
+                                    .filter(index -> !edit.contradicts(index))
                                     .isPresent();
                     case ALTER -> true;
                     // The prefixes are no longer known here.
@@ -66,18 +165,21 @@ record IndexEdits(Node node, Calls calls) {
                 };
     }
 
-    private LastWriterWinsRegister published(StoredIndex place) {
-        return node.view().read(place.key());
+    /// Reads each definition once, so that a check and the deletion of keys use the same one.
+    private IndexEdit.Registers published() {
+        var seen = new HashMap<StoredIndex, LastWriterWinsRegister>();
+        return place -> seen.computeIfAbsent(place, _ -> node.view().read(place.key()));
     }
 
-    VectorClock here(IndexEdit edit, IndexEdit.Author author) {
+    /// @param checked the definitions that were compared with those of other shards
+    private VectorClock here(IndexEdit edit, IndexEdit.Registers checked, IndexEdit.Author author) {
         if (edit.kind() == IndexEdit.Kind.DROP_WITH_KEYS) {
-            deleteDocuments(
-                    edit.bucket(),
-                    edit.target(this::published, edit.name(), author).definition(),
-                    author);
+            edit.requireRights(checked, author);
+            edit.find(checked, edit.name())
+                    .ifPresent(index -> deleteDocuments(edit.bucket(), index.definition(), author));
             return here(
                     new IndexEdit(IndexEdit.Kind.DROP, edit.bucket(), edit.name(), edit.words()),
+                    checked,
                     author);
         }
         return update(writing -> edit.apply(writing, author));

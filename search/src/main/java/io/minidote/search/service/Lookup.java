@@ -18,7 +18,12 @@ import java.util.List;
 /// @param words those after the name
 /// @param token the client's clocks at other shards; may be empty
 public record Lookup(
-        Kind kind, StoredIndex index, List<Bytes> words, Visibility user, String token) {
+        Kind kind,
+        StoredIndex index,
+        List<Bytes> words,
+        Visibility user,
+        SearchCaller caller,
+        String token) {
 
     public enum Kind {
         SEARCH,
@@ -30,6 +35,10 @@ public record Lookup(
         public String command() {
             return "ft." + Words.lower(name());
         }
+    }
+
+    Lookup limitedTo(Visibility keys) {
+        return new Lookup(kind, index, words, keys, caller, token);
     }
 
     /// @throws SearchException if the words are wrong

@@ -10,7 +10,6 @@ import io.minidote.search.index.IndexStatus;
 import io.minidote.search.index.IndexView;
 import io.minidote.search.index.Indexer;
 import io.minidote.search.index.Indexes;
-import io.minidote.search.index.Visibility;
 import io.minidote.search.query.Effort;
 import io.minidote.search.query.Page;
 import io.minidote.search.schema.SearchException;
@@ -28,7 +27,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -149,9 +147,9 @@ public final class SearchService implements AutoCloseable {
     }
 
     /// @return a clock that covers the edit at this shard
-    public VectorClock edit(IndexEdit edit, IndexEdit.Author author) {
+    public VectorClock edit(IndexEdit edit, SearchCaller caller, IndexEdit.Author author) {
         try (var effort = new Effort(freeMemory)) {
-            return new IndexEdits(node, calls).everywhere(edit, author, effort);
+            return new IndexEdits(node, calls).everywhere(edit, caller, author, effort);
         }
     }
 
@@ -245,7 +243,12 @@ public final class SearchService implements AutoCloseable {
             if (calls.otherShards().isEmpty()) {
                 return new Result(plan, here(view, lookup, plan, true, effort));
             }
-            var replies = calls.askOthers(new ShardMessage.Read(lookup, definition.hash()));
+            var replies =
+                    calls.askOthers(
+                            new ShardMessage.Read(
+                                    lookup,
+                                    definition.hash(),
+                                    new ShardMessage.Sender(lookup.caller(), definition.words())));
             var own = here(view, lookup, plan, false, effort);
             var total = own.total();
             var rows = new ArrayList<>(own.rows());
@@ -299,21 +302,22 @@ public final class SearchService implements AutoCloseable {
     }
 
     /// Answers the node of another shard.
-    ///
-    /// @param users makes the user of a lookup from its patterns
-    public Bytes answer(
-            Bytes message, Function<List<Bytes>, Visibility> users, IndexEdit.Author author) {
+    public Bytes answer(Bytes message, SearchCaller.Rights rights) {
         return ShardMessage.reply(() ->
-                switch (ShardMessage.decode(message, users)) {
-                    case ShardMessage.Read(var lookup, var definition) -> part(lookup, definition);
-                    case ShardMessage.Change(var edit) -> {
-                        var _ = new IndexEdits(node, calls).here(edit, author);
+                switch (ShardMessage.decode(message)) {
+                    case ShardMessage.Read read -> part(read, rights);
+                    case ShardMessage.Change change -> {
+                        new IndexEdits(node, calls)
+                                .answer(
+                                        change,
+                                        rights.author(change.sender().caller(), node.view()));
                         yield new Page(0, List.of());
                     }
                 });
     }
 
-    private Page part(Lookup lookup, long expected) {
+    private Page part(ShardMessage.Read read, SearchCaller.Rights rights) {
+        var lookup = read.lookup();
         if (!lookup.token().isEmpty()) {
             if (!(SessionToken.parse(node.shards(), node.view().move(), lookup.token())
                     instanceof Decoded.Value<VectorClock>(var clock))) {
@@ -323,13 +327,19 @@ public final class SearchService implements AutoCloseable {
         }
         try (var view = open(List.of(lookup));
                 var effort = new Effort(freeMemory)) {
-            if (!view.knows(lookup.index()) || view.definition(lookup.index()).hash() != expected) {
+            var keys = rights.visibility(lookup.caller(), lookup.user().patterns(), view.view());
+            var own = view.knows(lookup.index()) ? view.definition(lookup.index()) : null;
+            if (own == null || own.hash() != read.definition()) {
                 throw new SearchException(
                         SearchException.Reason.NOT_READY,
-                        "the index %s differs between shards; if that lasts, repeat its latest FT.CREATE, FT.ALTER or FT.DROPINDEX"
-                                .formatted(SearchException.shortened(lookup.index().name())));
+                        calls.difference(
+                                        lookup.index().name(),
+                                        own == null ? List.of() : own.words(),
+                                        read.sender().definition())
+                                + "; if that lasts, repeat its failed FT.CREATE or FT.ALTER, or "
+                                + IndexEdits.REPAIR);
             }
-            return here(view, lookup, lookup.plan(view.definition(lookup.index())), false, effort);
+            return here(view, lookup.limitedTo(keys), lookup.plan(own), false, effort);
         }
     }
 

@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// A request to another shard, and the bytes of requests and replies.
@@ -24,17 +23,31 @@ sealed interface ShardMessage {
 
     int VERSION = 1;
 
-    /// @param definition the hash of the definition at the asking node
-    record Read(Lookup lookup, long definition) implements ShardMessage {}
+    /// The version of a check. Release 4b7549be refuses it with [#UNKNOWN_VERSION].
+    int VERSION_OF_CHECK = 2;
 
-    record Change(IndexEdit edit) implements ShardMessage {}
+    String UNKNOWN_VERSION = "This version of FT._SHARD is not supported";
+
+    /// The end of each message. Release 4b7549be neither sends nor reads it.
+    ///
+    /// @param definition the words of the index at the asking node; empty if it has none
+    record Sender(SearchCaller caller, List<Bytes> definition) {}
+
+    /// @param definition the hash of the definition at the asking node
+    record Read(Lookup lookup, long definition, Sender sender) implements ShardMessage {}
+
+    /// @param isCheck whether the shard only reports a refusal, and changes nothing
+    record Change(IndexEdit edit, boolean isCheck, Sender sender) implements ShardMessage {}
+
+    Sender sender();
 
     default Bytes encode() {
         var out = new ByteWriter();
-        out.writeVarint(VERSION);
+        out.writeVarint(
+                this instanceof Change change && change.isCheck ? VERSION_OF_CHECK : VERSION);
         out.writeBoolean(this instanceof Read);
         switch (this) {
-            case Read(var lookup, var definition) -> {
+            case Read(var lookup, var definition, _) -> {
                 writeHead(
                         out,
                         lookup.kind(),
@@ -45,9 +58,12 @@ sealed interface ShardMessage {
                 out.writeText(lookup.token());
                 out.writeLong(definition);
             }
-            case Change(var edit) ->
+            case Change(var edit, _, _) ->
                     writeHead(out, edit.kind(), edit.bucket(), edit.name(), edit.words());
         }
+        out.writeBytes(sender().caller.user());
+        out.writeText(sender().caller.command());
+        writeWords(out, sender().definition);
         return out.toBytes();
     }
 
@@ -59,31 +75,45 @@ sealed interface ShardMessage {
         writeWords(out, words);
     }
 
-    /// @param users makes the user of a lookup from its patterns
-    static ShardMessage decode(Bytes message, Function<List<Bytes>, Visibility> users) {
+    /// The receiver has to limit a decoded lookup to the rights of its user.
+    static ShardMessage decode(Bytes message) {
         try {
             var in = new ByteReader(message);
-            if (in.readVarint() != VERSION) {
-                throw SearchException.unsupported("This version of FT._SHARD");
+            var version = in.readVarint();
+            if (version != VERSION && version != VERSION_OF_CHECK) {
+                throw new SearchException(SearchException.Reason.INVALID, UNKNOWN_VERSION);
             }
             return in.readBoolean()
-                    ? new Read(
-                            new Lookup(
-                                    readKind(in, Lookup.Kind.class),
-                                    StoredIndex.index(in.readBytes(), in.readBytes()),
-                                    readWords(in),
-                                    users.apply(readWords(in)),
-                                    in.readText()),
-                            in.readLong())
+                    ? readLookup(in)
                     : new Change(
                             new IndexEdit(
                                     readKind(in, IndexEdit.Kind.class),
                                     in.readBytes(),
                                     in.readBytes(),
-                                    readWords(in)));
+                                    readWords(in)),
+                            version == VERSION_OF_CHECK,
+                            readSender(in));
         } catch (MalformedBytes malformed) {
             throw SearchException.invalid("The message is malformed: %s", malformed);
         }
+    }
+
+    private static Read readLookup(ByteReader in) {
+        var kind = readKind(in, Lookup.Kind.class);
+        var index = StoredIndex.index(in.readBytes(), in.readBytes());
+        var words = readWords(in);
+        var keys = new Visibility(readWords(in), _ -> false);
+        var token = in.readText();
+        var definition = in.readLong();
+        var sender = readSender(in);
+        return new Read(
+                new Lookup(kind, index, words, keys, sender.caller, token), definition, sender);
+    }
+
+    private static Sender readSender(ByteReader in) {
+        return in.remaining() == 0
+                ? new Sender(SearchCaller.NODE, List.of())
+                : new Sender(new SearchCaller(in.readBytes(), in.readText()), readWords(in));
     }
 
     private static <E extends Enum<E>> E readKind(ByteReader in, Class<E> type) {
