@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
             "                     clocks. CLOCK is the stable clock of another node",
             "  verify [--json]    compares the data of the members: see minidote verify",
             "  rebuild            fetches all data again: see minidote rebuild",
-            "  save               writes a snapshot",
+            "  save [--wait]      writes a snapshot; --wait answers when it is on disk",
             "  leave              leaves the cluster and stops: see minidote leave",
             "  forget MEMBER      removes a member that will not return",
             "  expel NAME         bans a faulty member: see minidote expel",

@@ -1,6 +1,7 @@
 package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.minidote.cli.server.Server;
@@ -8,6 +9,7 @@ import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -70,6 +72,42 @@ class ServerTest {
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> client.info("persistence").contains("snapshot_seconds_ago"));
             assertThat(client.lastsave()).isGreaterThanOrEqualTo(opened);
+        }
+    }
+
+    @Test
+    void saveAnswersWhenASnapshotHasTheLatestWrite() throws IOException {
+        try (var server = Server.open(configuration());
+                var client = client(server)) {
+            for (var i = 0; i < 5; i++) {
+                client.set("large" + i, "v".repeat(1 << 20));
+                client.bgsave();
+                client.set("k", "round " + i);
+                assertThat(client.save()).isEqualTo("OK");
+                try (var files = Files.list(folder.resolve("data/snapshots"))) {
+                    var newest = files.max(Path::compareTo).orElseThrow();
+                    assertThat(newest.toString()).doesNotEndWith(".new");
+                    assertThat(
+                                    Files.readString(newest, StandardCharsets.ISO_8859_1)
+                                            .indexOf("round " + i))
+                            .isPositive();
+                }
+            }
+        }
+    }
+
+    @Test
+    void maxmemoryAboveTheSettingIsRefused() throws IOException {
+        try (var server = Server.open(configuration());
+                var client = client(server)) {
+            var most = Long.parseLong(client.configGet("maxmemory").get("maxmemory"));
+            assertThatThrownBy(() -> client.configSet("maxmemory", Long.toString(most + 1)))
+                    .hasMessageContaining("memory.max");
+            for (var limit : List.of("1000000", Long.toString(most))) {
+                client.configSet("maxmemory", limit);
+                assertThat(client.configGet("maxmemory")).containsEntry("maxmemory", limit);
+                assertThat(client.info("memory")).contains("maxmemory:" + limit);
+            }
         }
     }
 

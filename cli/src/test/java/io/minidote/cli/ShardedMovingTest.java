@@ -50,7 +50,7 @@ class ShardedMovingTest extends ImportFixture {
     @BeforeEach
     void emptyShards() throws IOException {
         for (var shard : shards) {
-            shard.run("CONFIG SET maxmemory 200mb; MINIDOTE.INGEST END; FLUSHALL; FUNCTION FLUSH");
+            shard.run("CONFIG SET maxmemory 0; MINIDOTE.INGEST END; FLUSHALL; FUNCTION FLUSH");
         }
     }
 
@@ -236,7 +236,7 @@ class ShardedMovingTest extends ImportFixture {
                         ? new Object[] {folder.resolve("appendonlydir")}
                         : new Object[] {"--scan", source.url()};
         fails(follower == null ? middle().imports(words) : follower.join(), ExitCode.FAILED, "OOM");
-        shards.getLast().run("CONFIG SET maxmemory 200mb");
+        shards.getLast().run("CONFIG SET maxmemory 0");
         var expected = source.contents();
         if (follower == null) {
             succeeds(middle().imports(words));
@@ -259,7 +259,7 @@ class ShardedMovingTest extends ImportFixture {
         shards.getLast().run("CONFIG SET maxmemory 1mb");
         primary.run("MULTI; INCR {b}; SET {a} " + "x".repeat(200_000) + "; EXEC");
         fails(follower.join(), ExitCode.FAILED, "OOM");
-        shards.getLast().run("CONFIG SET maxmemory 200mb");
+        shards.getLast().run("CONFIG SET maxmemory 0");
         fails(
                 middle().imports("--follow", replica.url()),
                 ExitCode.FAILED,
@@ -296,7 +296,7 @@ class ShardedMovingTest extends ImportFixture {
         shards.getLast().run("CONFIG SET maxmemory 1mb");
         fails(middle().imports(seed.url()), ExitCode.FAILED, "OOM");
         seed.repeat(10, "DEL {a}large#");
-        shards.getLast().run("CONFIG SET maxmemory 200mb");
+        shards.getLast().run("CONFIG SET maxmemory 0");
         succeeds(middle().imports(seed.url()));
         assertThat(contents(shards)).isEqualTo(contents(primaries));
 

@@ -46,7 +46,7 @@ public final class Administration {
     }
 
     private static final String WORDS =
-            "status [--json], members [--json], lost [--json], digest [stable-clock], save,"
+            "status [--json], members [--json], lost [--json], digest [stable-clock], save [--wait],"
                     + " verify [--json], rebuild [--timeout DURATION],"
                     + " leave [--timeout DURATION], forget NAME|ID [--force] [--disk-destroyed],"
                     + " expel NAME [--force], poison KEY, cut NAME,"
@@ -81,7 +81,7 @@ public final class Administration {
             case "status", "members", "lost", "verify" -> report(word, more, answer);
             case "rebuild" -> rebuild(more, answer);
             case "digest" -> digest(more, answer);
-            case "save" -> answer.accept(save(more));
+            case "save" -> save(more, answer);
             case "leave" -> leave(more, answer);
             case "forget" -> forget(more, answer);
             case "strong" ->
@@ -179,12 +179,24 @@ public final class Administration {
         return lines.toString();
     }
 
-    private Answer save(List<String> words) {
-        if (!words.isEmpty()) {
-            throw refusal("save takes nothing more, not '%s'", said(words));
+    private void save(List<String> words, Consumer<Answer> answer) {
+        if (words.isEmpty()) {
+            var _ = node.loop().save();
+            answer.accept(new Answer.Told("a snapshot is being written"));
+        } else if (words.equals(List.of("--wait"))) {
+            var _ =
+                    node.loop()
+                            .save()
+                            .whenComplete((_, failure) ->
+                                    answer.accept(
+                                            failure == null
+                                                    ? new Answer.Told("the snapshot is on disk")
+                                                    : refused(
+                                                            "no snapshot was written: %s",
+                                                            String.valueOf(failure.getMessage()))));
+        } else {
+            throw refusal("save takes only --wait, not '%s'", said(words));
         }
-        node.loop().tell(new Input.Capture());
-        return new Answer.Told("a snapshot is being written");
     }
 
     private void rebuild(List<String> words, Consumer<Answer> answer) {

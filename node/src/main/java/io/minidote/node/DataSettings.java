@@ -41,7 +41,7 @@ interface DataSettings {
                     SettingType.bytes(MIB, MOST),
                     256 * MIB,
                     "size of the log after which the next snapshot is written; if not set, at least twice"
-                            + " the size of the last snapshot, but less at an idle node");
+                            + " the size of the last snapshot, but less after many small updates");
 
     Setting<Duration> SNAPSHOT_EVERY =
             new Setting<>(

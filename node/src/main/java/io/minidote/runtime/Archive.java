@@ -3,6 +3,7 @@ package io.minidote.runtime;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SavedCodec;
@@ -50,6 +51,7 @@ public final class Archive {
     private final ExecutorService saving;
     private final SteadyClock clock;
     private final SnapshotPace pace = new SnapshotPace();
+    private final SaveRequests requests = new SaveRequests();
 
     /// Time until the next attempt after a snapshot for which there was no room.
     private static final Duration RETRY_SNAPSHOT = Duration.ofSeconds(5);
@@ -101,6 +103,9 @@ public final class Archive {
     private Instant nextAt;
     private final SnapshotThreshold threshold;
 
+    /// The [changes][SnapshotThreshold#changes] in the log behind the newest snapshot.
+    private long changes;
+
     /// The snapshot of the merge in progress. No other snapshot is due meanwhile.
     private @Nullable SnapshotDraft draft;
 
@@ -110,7 +115,9 @@ public final class Archive {
         this.options = options;
         this.clock = clock;
         this.failed = failed;
-        threshold = new SnapshotThreshold(options.snapshotLogBytes(), options.scalesSnapshotLog());
+        threshold =
+                new SnapshotThreshold(
+                        options.snapshotLogBytes(), options.scalesSnapshotLog(), clock.now());
         saving =
                 Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().daemon().name(options.thread("snapshot")).factory());
@@ -134,9 +141,16 @@ public final class Archive {
         return newestBytes;
     }
 
-    /// Whether a snapshot is being written.
+    /// Whether a snapshot is being written, or has been asked for.
     public boolean isSaving() {
-        return capturing;
+        return requests.areWaiting() || capturing;
+    }
+
+    /// Asks for a snapshot of all updates so far. The result completes when it is on disk.
+    CompletableFuture<Void> request() {
+        var done = requests.add();
+        pace.hurry();
+        return done;
     }
 
     /// Bytes of the snapshots on disk.
@@ -156,6 +170,7 @@ public final class Archive {
     /// @param appended how many bytes have been appended in all incarnations
     void begin(Incarnation incarnation, long appended) throws IOException {
         bytesAtSnapshot = appended - incarnation.replayedBytes();
+        changes = incarnation.replayedChanges();
         countSnapshots(incarnation);
         warnOfSmallDisk(incarnation.log());
     }
@@ -183,17 +198,23 @@ public final class Archive {
         return appended > bytesAtSnapshot;
     }
 
+    void count(Frame appended) {
+        changes += SnapshotThreshold.changes(appended);
+    }
+
     /// Whether a snapshot is due.
     boolean due(long appended, Instant now) {
-        threshold.note(appended, now);
-        var much = appended - bytesAtSnapshot >= threshold.bytes(newestBytes);
+        var much = threshold.isReached(appended - bytesAtSnapshot, changes, newestBytes, now);
         var late = lacks(appended) && !now.isBefore(nextAt);
         var early = lacks(appended) && pressed;
-        if (capturing || draft != null || now.isBefore(nextTry) || !(much || late || early)) {
+        var isAsked = requests.areWaiting();
+        var isDue = (much || late || early) && !now.isBefore(nextTry);
+        if (capturing || draft != null || !(isAsked || isDue)) {
             return false;
         }
         capturing = true;
-        if (!early && !(much && threshold.isIdle())) {
+        requests.begin();
+        if (!early && !isAsked) {
             pace.relax();
         }
         pressed = false;
@@ -210,6 +231,7 @@ public final class Archive {
 
     void save(Incarnation incarnation, SavedState saved, long appended) {
         var before = bytesAtSnapshot;
+        changes = 0;
         bytesAtSnapshot = appended;
         saver =
                 CompletableFuture.runAsync(
@@ -222,12 +244,14 @@ public final class Archive {
                                 tried = true;
                                 written.set(0);
                                 prune(incarnation, saved.view().stable());
+                                requests.end(null);
                                 if (!incarnation.log().prepareSpare(reserve)) {
                                     makeRoom(incarnation, saved.view().stable());
                                 }
                             } catch (DiskFull full) {
                                 LOG.warn("no room for a snapshot: {}", full.getMessage());
                                 lacksRoom.set(true);
+                                requests.end(full);
                                 bytesAtSnapshot = before;
                                 nextTry = clock.now().plus(RETRY_SNAPSHOT);
                             } catch (CancellationException givenUp) {
@@ -257,7 +281,10 @@ public final class Archive {
     }
 
     private void write(Incarnation incarnation, SavedState saved) throws IOException {
+        var began = clock.now();
+        var worked = SnapshotPace.workNanos();
         incarnation.snapshots().writeInPieces(saved.appends(), early -> abortable(saved, early));
+        threshold.wrote(began, clock.now(), Duration.ofNanos(SnapshotPace.workNanos() - worked));
         wrote(incarnation, saved);
     }
 
@@ -398,6 +425,7 @@ public final class Archive {
         incarnation.log().adopt(saved.appends(), saved.view().clock());
         later(incarnation, () -> incarnation.snapshots().deleteBefore(saved.appends()));
         bytesAtSnapshot = appended;
+        changes = 0;
         if (newestBytes >= WORTH_COLLECTING) {
             OldVersions.collectSoon();
         }
@@ -531,6 +559,7 @@ public final class Archive {
         pace.hurry();
         saver.join();
         givesUp = false;
+        requests.postpone();
         capturing = false;
     }
 
@@ -554,5 +583,6 @@ public final class Archive {
         givesUp = true;
         pace.hurry();
         saving.shutdown();
+        requests.close();
     }
 }

@@ -23,15 +23,15 @@ import java.util.function.Consumer;
 /// have been given out before, and as the same replica if a fetched state did not fit on the disk.
 ///
 /// @param number counts the incarnations of a process, from 1
-/// @param replayedBytes what stood in the log behind the newest snapshot
-/// @param appendedAtSnapshot how many frames the newest snapshot has
+/// @param replayedBytes the size of the log behind the newest snapshot
+/// @param replayedChanges the [changes][SnapshotThreshold#changes] in it
 public record Incarnation(
         int number,
         Replica replica,
         OperationLog log,
         Snapshots snapshots,
         long replayedBytes,
-        long appendedAtSnapshot) {
+        long replayedChanges) {
 
     private static final Layout LAYOUT =
             Layout.OUTSIDE.taking(new ChunkReserve()).telling(OldVersions::collect);
@@ -90,7 +90,7 @@ public record Incarnation(
                         replay::await,
                         new Notes("replaying the log", note));
         snapshots.deleteBefore(OperationLog.replayableFrom(storage.log()));
-        return new Incarnation(number, replica, log, snapshots, replay.bytes(), saved.appends());
+        return new Incarnation(number, replica, log, snapshots, replay.bytes(), replay.changes());
     }
 
     private static Layout layout() {

@@ -83,6 +83,13 @@ public final class Loop implements Runnable {
         return node.archive;
     }
 
+    /// See [Archive#request].
+    public CompletableFuture<Void> save() {
+        var done = node.archive.request();
+        node.mailbox.nudge();
+        return done;
+    }
+
     public LogWriter writer() {
         return node.writer;
     }

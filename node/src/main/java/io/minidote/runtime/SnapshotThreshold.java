@@ -1,59 +1,79 @@
 package io.minidote.runtime;
 
+import io.minidote.base.Durations;
+import io.minidote.broadcast.Frame;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 
-/// The size of the log at which the next snapshot is due. A size set by the operator is used as it
-/// is.
+/// Decides when the log behind the newest snapshot is long enough for the next one. A size set by
+/// the operator is used as it is.
 ///
-/// A large snapshot is written less often, because it costs a busy node much. But a start needs
-/// several times as long for a log as for a snapshot of its size. So an idle time, as after an
-/// import, is used for an early one.
+/// Otherwise the size of the log bounds the disk, and the number of its changes bounds the replay
+/// at a start. Both limits grow with the snapshot.
 final class SnapshotThreshold {
-    static final Duration IDLE = Duration.ofSeconds(7);
 
-    /// The threshold in sizes of the newest snapshot.
+    /// The limit of the log, in sizes of the newest snapshot.
     private static final int LOG_TO_SNAPSHOT = 2;
 
-    /// At an idle node it is this fraction of `snapshot.log-bytes`, or this one of the newest
-    /// snapshot.
-    private static final int OF_LEAST = 8;
+    /// The limit of changes is one for this many bytes of the newest snapshot.
+    private static final int SNAPSHOT_BYTES_FOR_CHANGE = 1 << 10;
 
-    private static final int OF_SNAPSHOT = 16;
+    private static final int LEAST_CHANGES = 200_000;
+
+    /// An update with many elements counts as one more change for this many bytes.
+    private static final int FRAME_BYTES_FOR_CHANGE = 256;
+
+    /// No effect is shorter. A frame with more dots has reserved them for elements or parts.
+    private static final int EFFECT_BYTES = 8;
+
+    /// Snapshots that only shorten the replay get a twentieth of a processor, and a third of a slow
+    /// disk.
+    private static final int REST_TO_WORK = 19;
+
+    private static final int REST_TO_DURATION = 2;
+    private static final Duration LEAST_REST = Duration.ofSeconds(10);
 
     private final long least;
     private final boolean scales;
-    private long appended = -1;
-    private Instant idleFrom = Instant.MAX;
-    private boolean isIdle;
+    private volatile Instant restsUntil;
 
     /// @param least `snapshot.log-bytes`
     /// @param scales false if the operator has set it
-    SnapshotThreshold(long least, boolean scales) {
+    SnapshotThreshold(long least, boolean scales, Instant now) {
         this.least = least;
         this.scales = scales;
+        restsUntil = now.plus(LEAST_REST);
     }
 
-    /// @param total the bytes that were appended to the log so far
-    void note(long total, Instant now) {
-        if (total != appended) {
-            appended = total;
-            idleFrom = now.plus(IDLE);
-        }
-        isIdle = !now.isBefore(idleFrom);
+    /// An estimate of the work of replaying a frame.
+    static int changes(Frame frame) {
+        var bytes = frame.bytes().length();
+        return Math.min(frame.dots(), 1 + bytes / EFFECT_BYTES) + bytes / FRAME_BYTES_FOR_CHANGE;
     }
 
-    boolean isIdle() {
-        return isIdle;
+    /// A snapshot has ended.
+    ///
+    /// @param work its processor time
+    void wrote(Instant began, Instant ended, Duration work) {
+        var rests =
+                List.of(
+                        LEAST_REST,
+                        Durations.times(work, REST_TO_WORK),
+                        Durations.times(Duration.between(began, ended), REST_TO_DURATION));
+        restsUntil = ended.plus(Collections.max(rests));
     }
 
-    /// @param newest the size of the newest snapshot
-    long bytes(long newest) {
+    /// @param bytes of the log behind the newest snapshot
+    /// @param changes in these bytes
+    /// @param newest the size of that snapshot
+    boolean isReached(long bytes, long changes, long newest, Instant now) {
         if (!scales) {
-            return least;
+            return bytes >= least;
         }
-        return isIdle
-                ? Math.max(least / OF_LEAST, newest / OF_SNAPSHOT)
-                : Math.max(least, LOG_TO_SNAPSHOT * newest);
+        return bytes >= Math.max(least, LOG_TO_SNAPSHOT * newest)
+                || (changes >= Math.max(LEAST_CHANGES, newest / SNAPSHOT_BYTES_FOR_CHANGE)
+                        && !now.isBefore(restsUntil));
     }
 }

@@ -80,7 +80,14 @@ public final class BlockingRequests {
         administer(List.of(Bytes.of("digest")), answer -> answer);
     }
 
-    /// SAVE and its like.
+    /// SAVE
+    public void saveAndWait() {
+        administer(
+                List.of(Bytes.of("save"), Bytes.of("--wait")),
+                answer -> answer instanceof Answer.Failure ? answer : Answer.OK);
+    }
+
+    /// BGSAVE and BGREWRITEAOF
     public void save(Request request, Answer begun) {
         if (request.size() > 2 || request.size() == 2 && !request.keyword(1).equals("SCHEDULE")) {
             replyQueue.reply(Errors.SYNTAX);

@@ -87,8 +87,8 @@ public final class ServerCommands {
                     SERVER.flow(
                             "save",
                             Manner.SAVES,
-                            "The same as BGSAVE; other clients are served meanwhile.",
-                            saving("OK")),
+                            "Writes a snapshot, and answers when it is on disk; other clients are served meanwhile.",
+                            ConnectionStep.waiting((waits, _) -> waits.saveAndWait()).withData()),
                     SERVER.flow(
                             "bgrewriteaof",
                             Manner.SAVES,

@@ -53,10 +53,7 @@ public record Tunable(
                                     door.eviction().policy(EvictionPolicy.of(text).orElseThrow())),
                     new Tunable(
                             "maxmemory",
-                            (_, text) ->
-                                    bytes(text).isPresent()
-                                            ? Optional.empty()
-                                            : Optional.of("argument must be a memory value"),
+                            Tunable::wrongMemory,
                             door -> Long.toString(door.eviction().limit(door.options().memory())),
                             (door, text) -> door.eviction().lowerLimit(bytes(text).orElseThrow())),
                     new Tunable(
@@ -163,6 +160,20 @@ public record Tunable(
         }
         return value.getAsLong() < least || value.getAsLong() > most
                 ? Optional.of("argument must be between %d and %d inclusive".formatted(least, most))
+                : Optional.empty();
+    }
+
+    /// The memory of the process is divided when the node starts, so the limit can only be lowered.
+    private static Optional<String> wrongMemory(DoorContext door, String text) {
+        var bytes = bytes(text);
+        var most = door.options().memory();
+        if (bytes.isEmpty()) {
+            return Optional.of("argument must be a memory value");
+        }
+        return bytes.getAsLong() > most
+                ? Optional.of(
+                        "a higher limit needs memory.max, set when the node starts; here it is %d"
+                                .formatted(most))
                 : Optional.empty();
     }
 
