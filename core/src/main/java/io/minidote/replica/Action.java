@@ -106,7 +106,12 @@ public sealed interface Action {
     ///
     /// @param hasBarrier whether a new connection has to ask for an [Input.Barrier]
     /// @param isCatchingUp whether the view may be far behind, after a start or a freeze
-    record Admit(boolean hasBarrier, boolean isCatchingUp) implements OfFailover {}
+    /// @param isBehind whether clients are served during a long catch-up that still advances
+    record Admit(boolean hasBarrier, boolean isCatchingUp, boolean isBehind) implements OfFailover {
+        public Admit(boolean hasBarrier, boolean isCatchingUp) {
+            this(hasBarrier, isCatchingUp, false);
+        }
+    }
 
     /// Closes the connections up to this age: a member has returned, and they may belong there.
     record HandBack(String member, Duration age) implements OfFailover {}

@@ -7,9 +7,17 @@ import java.time.Duration;
 /// @param catchUp `start.catch-up`; zero for no wait
 /// @param barrier `connect.barrier`
 /// @param handsBack `connect.hand-back`
-public record FailoverSettings(Duration catchUp, BarrierMode barrier, boolean handsBack) {
+/// @param reportsBacklog whether a catch-up or state transfer that outlasts `catchUp` makes the
+///   node unready
+public record FailoverSettings(
+        Duration catchUp, BarrierMode barrier, boolean handsBack, boolean reportsBacklog) {
     public static final FailoverSettings USUAL =
-            new FailoverSettings(Duration.ofSeconds(30), BarrierMode.CHANGES, false);
+            new FailoverSettings(Duration.ofSeconds(30), BarrierMode.CHANGES, false, true);
+
+    /// With an explicit limit, after which the node is ready.
+    public FailoverSettings(Duration catchUp, BarrierMode barrier, boolean handsBack) {
+        this(catchUp, barrier, handsBack, false);
+    }
 
     /// The times at which a new connection waits for the updates of the other members.
     public enum BarrierMode {

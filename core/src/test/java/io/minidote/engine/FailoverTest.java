@@ -232,4 +232,29 @@ class FailoverTest extends RemovalScenario {
                 .containsExactly(new Action.HandBack("a", Duration.ofSeconds(48)));
         assertThat(hasBarrier(a)).isTrue();
     }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true"})
+    void aCatchUpThatStillAdvancesIsReportedUnlessItsLimitIsExplicit(
+            boolean isDefault, boolean completes) {
+        startBehind(
+                isDefault
+                        ? FailoverSettings.USUAL
+                        : new FailoverSettings(Duration.ofSeconds(30), BarrierMode.CHANGES, false));
+        for (var i = 0; i < 80; i++) {
+            a.step(new Input.Arriving("b"));
+            pass(500);
+        }
+        assertThat(a.replica.isReadable()).isTrue();
+        assertThat(actions(a, Action.Admit.class))
+                .filteredOn(it -> !it.isCatchingUp())
+                .isNotEmpty()
+                .allMatch(it -> it.isBehind() == isDefault);
+
+        if (completes) {
+            cluster.fate = List::of;
+        }
+        pass(completes ? 4_000 : 8_000);
+        assertThat(actions(a, Action.Admit.class).getLast().isBehind()).isFalse();
+    }
 }

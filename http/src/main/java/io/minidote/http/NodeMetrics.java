@@ -8,10 +8,10 @@ import io.minidote.link.LinkStatus;
 import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
 import io.minidote.node.NodeStatistics;
+import io.minidote.node.report.Unready;
 import io.minidote.replica.CopyStatus;
 import io.minidote.replica.Faults;
 import io.minidote.replica.GroupStatus;
-import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.Labels;
@@ -39,11 +39,21 @@ final class NodeMetrics implements MultiCollector {
     @Override
     public MetricSnapshots collect() {
         var metrics = new MetricsBuilder();
+        var unready = NodeRoutes.unready(backend);
         metrics.gauge(
                 "minidote_ready",
-                "1 while the node serves clients and its disk, clock and data are in order, else 0.",
-                backend.replica().serving() instanceof Serving.Yes
-                        && backend.node().flatMap(node -> node.readiness().trouble()).isEmpty());
+                "1 while the node is ready for clients, else 0.",
+                unready.isEmpty());
+        var reasons = new TreeMap<String, Integer>();
+        for (var kind : Unready.Kind.values()) {
+            reasons.put(kind.label(), 0);
+        }
+        unready.forEach(reason -> reasons.put(reason.kind().label(), 1));
+        metrics.gauge(
+                "minidote_not_ready",
+                "1 for each reason why the node is not ready, else 0.",
+                "reason",
+                reasons);
         metrics.counter(
                 "minidote_failover_waits_expired",
                 "Waits that ended at their limit, so that a client may have read older data: barrier, catch-up or drain.",

@@ -7,10 +7,10 @@ import io.minidote.node.Administration;
 import io.minidote.node.Node;
 import io.minidote.node.OwnShard;
 import io.minidote.node.Setting;
+import io.minidote.node.report.Unready;
 import io.minidote.replica.ReplicaAccess.Serving;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /// Requests for the state of the node, and for its administration.
@@ -43,7 +43,7 @@ final class NodeRoutes {
                         "isReady",
                         "text/plain",
                         Right.NONE,
-                        "Answers 200 while the node serves clients and its disk, clock and data are in order, else 503 with the reason.",
+                        "Answers 200 while the node is ready for clients, else 503 with the reasons.",
                         _ -> ready()),
                 Route.get(
                         "/v1/status",
@@ -98,27 +98,30 @@ final class NodeRoutes {
                 .orElseGet(() -> Reply.text(200, "alive\n"));
     }
 
+    /// A new shard passes, because the other shards may reach it through a load balancer.
     private Reply ready() {
-        if (backend.node().flatMap(Node::shard).filter(OwnShard::onlyAwaitsOthers).isPresent()) {
+        var reasons = unready(backend);
+        if (reasons.size() == 1
+                && backend.node()
+                        .flatMap(Node::shard)
+                        .filter(OwnShard::onlyAwaitsOthers)
+                        .isPresent()) {
             return Reply.text(200, "ready for the other shards\n");
         }
-        var trouble = backend.node().flatMap(node -> node.readiness().trouble());
-        var serving = backend.replica().serving();
-        return ready(
-                serving,
-                backend.replica().failover().isCatchingUp()
-                        ? Optional.of("catching up after a freeze")
-                        : trouble);
+        return ready(reasons);
     }
 
-    /// A node in trouble continues to serve, but is not ready: clients should prefer another one.
-    static Reply ready(Serving serving, Optional<String> trouble) {
-        return switch (serving) {
-            case Serving.Yes() ->
-                    trouble.map(why -> Reply.text(503, why + "\n"))
-                            .orElseGet(() -> Reply.text(200, "ready\n"));
-            case Serving.NotYet(var progress) -> Reply.text(503, progress + "\n");
-        };
+    static List<Unready> unready(HttpBackend backend) {
+        var serving = backend.replica().serving();
+        return backend.node()
+                .map(node -> node.readiness().reasons())
+                .orElseGet(() -> Unready.of(serving));
+    }
+
+    static Reply ready(List<Unready> reasons) {
+        return Unready.text(reasons)
+                .map(why -> Reply.text(503, why + "\n"))
+                .orElseGet(() -> Reply.text(200, "ready\n"));
     }
 
     private void demand(Call call, String command) {

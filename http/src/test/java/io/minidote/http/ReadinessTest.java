@@ -3,12 +3,12 @@ package io.minidote.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.node.report.Unready;
 import io.minidote.replica.ClockComparison;
 import io.minidote.replica.ReplicaAccess.Serving;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,7 +23,10 @@ class ReadinessTest {
 
     private static Reply ready(ReplicaId self, Map<ReplicaId, Duration> ahead) {
         var clocks = new ClockComparison(new TreeMap<>(ahead), Duration.ofMinutes(1));
-        return NodeRoutes.ready(new Serving.Yes(), clocks.troubleOf(self));
+        return NodeRoutes.ready(
+                clocks.troubleOf(self).stream()
+                        .map(why -> new Unready(Unready.Kind.WRONG_CLOCK, why))
+                        .toList());
     }
 
     @Test
@@ -45,7 +48,7 @@ class ReadinessTest {
 
     @Test
     void aNodeThatDoesNotServeYetSaysWhy() {
-        var reply = NodeRoutes.ready(new Serving.NotYet("waiting for b"), Optional.empty());
+        var reply = NodeRoutes.ready(Unready.of(new Serving.NotYet("waiting for b")));
         assertThat(reply.status()).isEqualTo(503);
         assertThat(text(reply)).isEqualTo("waiting for b\n");
     }

@@ -516,7 +516,8 @@ public final class Configuration {
                 new FailoverSettings(
                         get(Setting.START_CATCH_UP),
                         get(Setting.CONNECT_BARRIER),
-                        get(Setting.CONNECT_HAND_BACK)),
+                        get(Setting.CONNECT_HAND_BACK),
+                        !isSet(Setting.START_CATCH_UP)),
                 get(Setting.STRONG_TIMEOUT),
                 get(Setting.STRONG_KEYS),
                 GroupOptions.of(get(Setting.STRONG_VOTERS)),

@@ -72,6 +72,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private final SteadyClock clock = new SteadyClock();
     private final Eviction eviction = new Eviction();
     private final FailoverGate failover = new FailoverGate();
+    private final IndexRebuilds indexRebuilds = new IndexRebuilds();
     private final Instant opened = clock.now();
     private final Subscribers subscribers =
             new Subscribers(
@@ -167,6 +168,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
                         subscribers,
                         eviction,
                         failover,
+                        indexRebuilds,
                         getsShardReports);
         started.begin();
         listeners.start(started.loop);
@@ -516,6 +518,10 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// The number of updates of clients since the start.
     public long answeredUpdates() {
         return loop().gateway().updates().counts().stream().mapToLong(Long::longValue).sum();
+    }
+
+    public IndexRebuilds indexRebuilds() {
+        return indexRebuilds;
     }
 
     public Readiness readiness() {

@@ -76,6 +76,7 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
             Subscribers subscribers,
             Eviction eviction,
             FailoverGate failover,
+            IndexRebuilds indexes,
             boolean getsShardReports)
             throws IOException {
         this.configuration = configuration;
@@ -112,7 +113,7 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
         reissuer = new UpdateReissuer(storage, this);
         loop = new Loop(options, storage, link, clock, mailbox, failover, first, reissuer::begin);
         earlierViews = new EarlierViews(options, loop);
-        readiness = new Readiness(loop, options.diskWatch(), storage.log().path(""), this::send);
+        readiness = new Readiness(this, options.diskWatch(), failover, indexes);
         receiver = new PeerReceiver(this, knownPeers);
         thread =
                 Thread.ofPlatform()

@@ -67,7 +67,7 @@ interface NodeSettings {
                     "start.catch-up",
                     SettingType.DURATION_LIKE_5_S,
                     FailoverSettings.USUAL.catchUp(),
-                    "maximum wait for missed updates before a node serves; 0 s: none");
+                    "maximum wait for missed updates before a node serves; 0 s: none. Unless it is set, the node is not ready while they still arrive");
 
     Setting<FailoverSettings.BarrierMode> CONNECT_BARRIER =
             new Setting<>(

@@ -76,6 +76,7 @@ final class PeerReceiver implements Link.Receiver {
             LOG.info("{} has gone", peer);
         }
         reports.remove(peer);
+        node.readiness.disconnected(peer);
         node.loop.tell(new Input.Disconnected(peer));
         node.subscribers.disconnected(peer);
         node.loop.capacities().disconnected(peer);

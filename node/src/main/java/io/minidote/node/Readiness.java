@@ -2,26 +2,33 @@ package io.minidote.node;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
-import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.link.LinkStatus;
 import io.minidote.node.report.ComparisonReport;
+import io.minidote.node.report.Unready;
+import io.minidote.node.report.Unready.Kind;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
+import io.minidote.replica.Status;
 import io.minidote.runtime.DiskWatch;
+import io.minidote.runtime.FailoverGate;
 import io.minidote.runtime.Loop;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/// Decides whether clients should avoid a node that serves. For any thread: it needs no turn of the
-/// loop, which may be waiting for the disk.
+/// The list of reasons why clients should avoid this node. Health checks, Sentinel replies, the
+/// status and the metrics all show it. For any thread: it needs no turn of the loop, which may be
+/// waiting for the disk.
 ///
-/// A full disk is a reason only while a healthy member is reachable. If all disks are full, all
-/// nodes still serve reads.
+/// Some reasons count only while a healthy member is reachable. A member with any reason is not
+/// healthy, so these never take all nodes out: if all disks are full, all nodes still serve reads.
 public final class Readiness {
     private static final Duration CHECK_EVERY = Duration.ofMillis(500);
 
@@ -31,8 +38,11 @@ public final class Readiness {
     /// From this duration on, the node looks for a healthy member.
     private static final Duration SLOW = Duration.ofSeconds(2);
 
-    /// A small disk is often full for a moment, until the log is pruned.
+    /// A small disk or the memory is often full for a moment.
     private static final int CHECKS_UNTIL_FULL = 6;
+
+    /// A node that has just begun to serve gives the members this long to report their health.
+    private static final int CHECKS_FOR_ANSWERS = 3;
 
     /// The time for which an answer of a member counts.
     private static final Duration VALID = Duration.ofSeconds(3);
@@ -40,23 +50,31 @@ public final class Readiness {
     /// @param at by [System#nanoTime]
     private record Healthy(String name, String redisAddress, long at) {}
 
+    private final NodeRuntime node;
     private final Loop loop;
+    private final FailoverGate failover;
+    private final IndexRebuilds indexes;
     private final DiskWatch disk;
     private final String path;
-    private final BiConsumer<String, PeerMessage> send;
 
     /// The latest answers, by the names of the members.
     private final Map<String, Healthy> healthy = new ConcurrentHashMap<>();
 
-    private volatile boolean staysFull;
+    /// The numbers of consecutive checks with each condition.
+    private final AtomicLong fullDisk = new AtomicLong();
+
+    private final AtomicLong fullMemory = new AtomicLong();
+    private final AtomicLong serving = new AtomicLong();
+
     private volatile String redisAddress = "";
 
-    /// @param path the folder of the log
-    Readiness(Loop loop, DiskWatch disk, String path, BiConsumer<String, PeerMessage> send) {
-        this.loop = loop;
+    Readiness(NodeRuntime node, DiskWatch disk, FailoverGate failover, IndexRebuilds indexes) {
+        this.node = node;
         this.disk = disk;
-        this.path = path;
-        this.send = send;
+        this.failover = failover;
+        this.indexes = indexes;
+        loop = node.loop;
+        path = node.storage.log().path("");
     }
 
     /// Sets the `host:port` to which other members may send their Redis clients.
@@ -64,30 +82,73 @@ public final class Readiness {
         this.redisAddress = redisAddress;
     }
 
-    /// The reason why this node is not ready, even if it serves.
+    /// The reasons why this node is not ready; none if it is.
+    public List<Unready> reasons() {
+        var mayHaveHealthyMember =
+                healthyMembers().findAny().isPresent()
+                        || serving.get() < CHECKS_FOR_ANSWERS && isConnected();
+        return conditions().entrySet().stream()
+                .filter(each -> mayHaveHealthyMember || !each.getKey().needsHealthyMember())
+                .map(each -> new Unready(each.getKey(), each.getValue()))
+                .toList();
+    }
+
+    /// The [#reasons] in one line.
     public Optional<String> trouble() {
+        return Unready.text(reasons());
+    }
+
+    /// All reasons, regardless of the health of the members.
+    private Map<Kind, String> conditions() {
+        var found = new EnumMap<Kind, String>(Kind.class);
+        if (node.serving() instanceof Serving.NotYet(var progress)) {
+            found.put(Kind.LOADING, progress);
+        } else if (failover.isCatchingUp()) {
+            found.put(Kind.FROZEN, "catching up after a freeze");
+        }
         if (diskHangs()) {
-            return Optional.of(
+            found.put(
+                    Kind.DISK_HANGS,
                     "the disk of %s hangs: a write has waited for %d s"
                             .formatted(path, disk.longestWait().toSeconds()));
         }
-        if (staysFull && loop.writer().diskFull() && healthyMembers().findAny().isPresent()) {
-            return Optional.of(
+        var status = loop.status();
+        status.flatMap(it -> new ComparisonReport(it).contradiction())
+                .ifPresent(why -> found.put(Kind.CONTRADICTED, why));
+        status.flatMap(it -> it.clocks().troubleOf(it.self()))
+                .ifPresent(why -> found.put(Kind.WRONG_CLOCK, why));
+        if (fullDisk.get() >= CHECKS_UNTIL_FULL && loop.writer().diskFull()) {
+            found.put(
+                    Kind.DISK_FULL,
                     "the disk of %s is full, and another member has room".formatted(path));
         }
-        return wrongDataOrClock();
+        if (fullMemory.get() >= CHECKS_UNTIL_FULL) {
+            found.put(
+                    Kind.MEMORY_FULL,
+                    "the memory has no room for the updates of other members; remove data, or raise memory.max");
+        }
+        var isBehind = failover.isBehind();
+        if (isBehind) {
+            found.put(Kind.BEHIND, status.map(Status::progress).orElse("catching up"));
+        }
+        indexes.describe(loop.gateway().opening(), isBehind)
+                .ifPresent(why -> found.put(Kind.INDEXING, why));
+        return found;
     }
 
     boolean diskHangs() {
         return disk.longestWait().compareTo(HANGING) >= 0;
     }
 
-    private Optional<String> wrongDataOrClock() {
-        return loop.status()
-                .flatMap(status ->
-                        new ComparisonReport(status)
-                                .contradiction()
-                                .or(() -> status.clocks().troubleOf(status.self())));
+    /// Another attempt to fetch a state does not end the lack.
+    private boolean lacksMemory() {
+        var hasLacked = fullMemory.get() >= CHECKS_UNTIL_FULL;
+        return node.memory.holdsBackPeers()
+                || loop.status()
+                        .filter(it ->
+                                it.memory().holdsBackPeers()
+                                        || hasLacked && it.states().fetching().isPresent())
+                        .isPresent();
     }
 
     /// Whether this node is not ready, and its clients have a better one. Any connected member is
@@ -96,10 +157,13 @@ public final class Readiness {
         if (healthyMembers().findAny().isPresent()) {
             return trouble().isPresent();
         }
-        return diskHangs()
-                && loop.status().stream()
-                        .flatMap(status -> status.peers().stream())
-                        .anyMatch(AntiEntropy.PeerState::connected);
+        return diskHangs() && isConnected();
+    }
+
+    private boolean isConnected() {
+        return node.link.stream()
+                .flatMap(link -> link.status().peers().values().stream())
+                .anyMatch(LinkStatus.Peer::connected);
     }
 
     /// The `host:port` of the Redis port of a healthy member: that with the lowest name, so that
@@ -119,7 +183,12 @@ public final class Readiness {
     private boolean isHealthy() {
         return !loop.writer().diskFull()
                 && disk.longestWait().compareTo(SLOW) < 0
-                && trouble().isEmpty();
+                && fullMemory.get() == 0
+                && conditions().isEmpty();
+    }
+
+    void disconnected(String peer) {
+        healthy.remove(peer);
     }
 
     void told(String peer, PeerMessage.Health health) {
@@ -128,24 +197,32 @@ public final class Readiness {
             return;
         }
         healthy.remove(peer);
-        if (loop.gateway().serving() instanceof Serving.Yes && isHealthy()) {
-            send.accept(peer, new PeerMessage.Health(true, redisAddress));
+        if (isHealthy()) {
+            node.send(peer, new PeerMessage.Health(true, redisAddress));
         }
     }
 
     /// Asks the members while this node is in trouble, and logs changes. Runs until an interrupt.
     void watch() {
-        var fullChecks = 0L;
+
         var wasReady = true;
         try {
             while (true) {
                 Thread.sleep(CHECK_EVERY);
-                fullChecks = loop.writer().diskFull() ? fullChecks + 1 : 0;
-                staysFull = fullChecks >= CHECKS_UNTIL_FULL;
+                count(fullDisk, loop.writer().diskFull());
+                count(fullMemory, lacksMemory());
+                count(serving, node.isComplete());
                 if (!isHealthy()) {
                     askMembers();
                 }
-                var trouble = trouble();
+                // The replica knows by itself that it loads or was frozen.
+                var trouble =
+                        Unready.text(
+                                reasons().stream()
+                                        .filter(it ->
+                                                it.kind() != Kind.LOADING
+                                                        && it.kind() != Kind.FROZEN)
+                                        .toList());
                 if (trouble.isPresent() || !wasReady) { // again and again, for a new incarnation
                     loop.tell(new Input.Troubled(trouble.isPresent()));
                 }
@@ -161,6 +238,10 @@ public final class Readiness {
         }
     }
 
+    private static void count(AtomicLong checks, boolean holds) {
+        checks.set(holds ? checks.get() + 1 : 0);
+    }
+
     private void askMembers() {
         loop.status()
                 .ifPresent(status -> {
@@ -168,7 +249,7 @@ public final class Readiness {
                         if (!member.equals(status.self())
                                 && status.upgrade().acceptedBy(member)
                                         >= PeerMessage.Health.LEVEL) {
-                            send.accept(member.name(), new PeerMessage.Health(false, ""));
+                            node.send(member.name(), new PeerMessage.Health(false, ""));
                         }
                     }
                 });

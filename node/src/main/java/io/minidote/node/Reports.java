@@ -34,7 +34,7 @@ final class Reports {
         return new StatusReport(
                 replica,
                 node.serving(),
-                runtime.readiness.trouble(),
+                runtime.readiness.reasons(),
                 node.refusesRedisWrites(),
                 node.view().move(),
                 shards(node, replica),

@@ -10,6 +10,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.WatchEvent;
 import io.minidote.replica.Watcher;
 import io.minidote.shard.Slots;
+import io.minidote.state.StoredIndex;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
 import io.minidote.watch.ViewChanges;
@@ -32,6 +33,11 @@ public final class ClientGateway {
 
     private volatile View view = View.EMPTY;
     private volatile Serving serving = new Serving.NotYet("starting");
+    private volatile Opening opening = new Opening(0, List.of());
+
+    /// A moment at which the node began to serve, with the search indexes that it had then.
+    public record Opening(long number, List<StoredIndex> indexes) {}
+
     private final CompletableFuture<Void> served = new CompletableFuture<>();
 
     /// The head of the list of requests that wait for longer than a turn. A set would need the hash
@@ -89,6 +95,10 @@ public final class ClientGateway {
         return serving;
     }
 
+    public Opening opening() {
+        return opening;
+    }
+
     /// Completes when clients are served for the first time.
     public CompletableFuture<Void> served() {
         return served;
@@ -106,6 +116,11 @@ public final class ClientGateway {
     }
 
     void open() {
+        if (serving instanceof Serving.NotYet) {
+            var indexes = StoredIndex.all(view().bucket(StoredIndex.BUCKET)).stream();
+            opening =
+                    new Opening(opening.number() + 1, indexes.filter(it -> !it.isAlias()).toList());
+        }
         serving = new Serving.Yes();
         served.complete(null);
     }

@@ -86,6 +86,11 @@ public final class FailoverGate implements Failover {
         return admit.isCatchingUp();
     }
 
+    /// Whether clients are served during a long catch-up that still advances.
+    public boolean isBehind() {
+        return admit.isBehind();
+    }
+
     @Override
     public void admit(Consumer<Boolean> isAdmitted) {
         var held = hold;
@@ -270,7 +275,7 @@ public final class FailoverGate implements Failover {
         var before = untold;
         var isFreeze = length.compareTo(FREEZE) > 0 || before != null && before.isFreeze();
         untold = new Input.Stalled(isFreeze);
-        admit = new Action.Admit(true, isFreeze || admit.isCatchingUp());
+        admit = new Action.Admit(true, isFreeze || admit.isCatchingUp(), admit.isBehind());
         thaw = thaw.stalled(System.nanoTime(), length, isFreeze);
         epoch.incrementAndGet();
         node.mailbox().nudge();

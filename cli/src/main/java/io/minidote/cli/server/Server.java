@@ -37,6 +37,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.LoggerFactory;
@@ -92,6 +93,7 @@ public final class Server implements AutoCloseable {
         var login = ShardLogin.of(configuration);
         var node = new Node();
         node.expectShardReports();
+        node.indexRebuilds().measureBy(_ -> OptionalDouble.of(0)); // until the search has started
         var administration = new ServerAdministration(configuration, node);
         var door = door(configuration, node, administration, security);
         node.reportCertificates(security::certificateEnds);

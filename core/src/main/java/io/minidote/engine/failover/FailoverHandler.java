@@ -8,7 +8,6 @@ import io.minidote.replica.Action;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +26,7 @@ public final class FailoverHandler {
     private final Presence presence;
     private final Barriers barriers;
     private final Absences absences;
+    private final LongCatchUp longCatchUp;
     private final List<Draining> drains = new ArrayList<>();
     private @Nullable FailoverSettings settings;
     private @Nullable CatchUpWait catchUp;
@@ -52,11 +52,16 @@ public final class FailoverHandler {
         presence = new Presence(context);
         barriers = new Barriers(context, presence, this::nextRound);
         absences = new Absences(context, presence);
+        longCatchUp = new LongCatchUp(context, presence, this::nextWait);
         latestRound = Long.MIN_VALUE + (context.settings.freshCluster() >>> 2);
     }
 
     private ClockRound nextRound() {
         return new ClockRound(context, ++latestRound, presence.now());
+    }
+
+    private CatchUpWait nextWait() {
+        return new CatchUpWait(context, presence, nextRound());
     }
 
     /// Whether clients are refused, because the replica has not caught up since its start.
@@ -65,17 +70,21 @@ public final class FailoverHandler {
     }
 
     public boolean isIdle() {
-        return !context.isCatchingUp && barriers.isEmpty() && drains.isEmpty();
+        return !context.isCatchingUp
+                && longCatchUp.current() == null
+                && barriers.isEmpty()
+                && drains.isEmpty();
     }
 
     /// The progress of the replica, in words.
     public String progress() {
-        if (!context.isCatchingUp
+        var wait = context.isCatchingUp ? catchUp : longCatchUp.current();
+        if (!context.isCatchingUp && wait == null
                 || !context.serves()
                 || context.stateFetcher.progress().isPresent()) {
             return context.progress();
         }
-        return catchUp == null ? "catching up" : "catching up: " + catchUp.progress();
+        return wait == null ? "catching up" : "catching up: " + wait.progress();
     }
 
     public void handle(Input.OfFailover input) {
@@ -143,6 +152,10 @@ public final class FailoverHandler {
             if (catchUp != null) {
                 catchUp.round.received(from, message, latestRound, presence.now());
             }
+            var behind = longCatchUp.current();
+            if (behind != null) {
+                behind.round.received(from, message, latestRound, presence.now());
+            }
         }
     }
 
@@ -151,7 +164,10 @@ public final class FailoverHandler {
         var wanted = settings;
         if (wanted != null) {
             if (context.isCatchingUp && context.serves()) {
-                stepCatchUp(wanted.catchUp());
+                stepCatchUp(wanted);
+            }
+            if (wanted.reportsBacklog()) {
+                longCatchUp.step(wanted.catchUp());
             }
             if (isReady() != wasReady || !presence.now().isBefore(nextLook)) {
                 look(wanted);
@@ -165,16 +181,32 @@ public final class FailoverHandler {
         }
     }
 
-    private void stepCatchUp(Duration atMost) {
+    private void stepCatchUp(FailoverSettings wanted) {
         if (catchUp == null) {
-            catchUp = new CatchUpWait(context, presence, nextRound(), atMost);
+            catchUp = nextWait();
         }
-        if (catchUp.step()) {
-            catchUp = null;
-            context.isCatchingUp = false;
-            isStarting = false;
-            noteChange();
+        switch (catchUp.step()) {
+            case COMPLETE -> {}
+            case STUCK ->
+                    context.outbox.emit(
+                            new Action.CatchUpExpired(
+                                    "there is no progress; " + catchUp.progress()));
+            case ADVANCING -> {
+                if (presence.now().isBefore(catchUp.round.began.plus(wanted.catchUp()))) {
+                    return;
+                }
+                context.outbox.emit(
+                        new Action.CatchUpExpired(
+                                "start.catch-up has passed; " + catchUp.progress()));
+                if (wanted.reportsBacklog()) {
+                    longCatchUp.follow(catchUp);
+                }
+            }
         }
+        catchUp = null;
+        context.isCatchingUp = false;
+        isStarting = false;
+        noteChange();
     }
 
     private boolean isReady() {
@@ -209,7 +241,8 @@ public final class FailoverHandler {
                     case ALWAYS -> context.isCatchingUp || !others.isEmpty();
                     case OFF -> false;
                 };
-        var admit = new Action.Admit(hasBarrier, context.isCatchingUp);
+        var admit =
+                new Action.Admit(hasBarrier, context.isCatchingUp, longCatchUp.current() != null);
         if (!admit.equals(admitted)) {
             admitted = admit;
             context.outbox.emit(admit);

@@ -30,7 +30,7 @@ function* troubles(status) {
   if (!status.serving) {
     yield ['bad', `This node does not serve yet: ${status.progress}`, 'Clients get LOADING until it has everything.'];
   }
-  if (status.not_ready) {
+  if (status.not_ready && status.not_ready_reasons?.join() !== 'loading') {
     yield ['bad', 'This node is not ready', `Load balancers and Sentinel clients avoid it: ${status.not_ready}`];
   }
   if (status.copies?.shortage) {

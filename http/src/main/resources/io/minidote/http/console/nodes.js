@@ -67,7 +67,7 @@ export const pills = own => distinct(own).sort((a, b) => a.name.localeCompare(b.
 
 // A node that only the browser cannot reach is grey, because it may be healthy.
 function condition({ node, name, status, problem }, members) {
-  if (!problem) return [status?.serving ? '' : 'warn', node ? `The console of ${name}` : 'This page is served by this node'];
+  if (!problem) return [status?.serving && !status.not_ready ? '' : 'warn', node ? `The console of ${name}` : 'This page is served by this node'];
   if (problem.status) return [problem.status < 500 ? 'off' : 'warn', problem.message];
   const isDown = !node || members.some(member => !member.self && member.connected === false && (!status || member.name === name));
   return isDown ? ['bad', problem.message] : ['off', `This browser gets ${problem.message}. Its http.consoles must list ${location.origin}.`];

@@ -32,7 +32,7 @@ import java.util.stream.Collectors;
 /// Each group of values is one method here, one object in JSON and one line or table for people.
 /// `docs/status.md` explains each value.
 ///
-/// @param unready the reason why the node is not ready, even if it serves
+/// @param unready the reasons why the node is not ready
 /// @param peakMemory peak memory of the data since the start, in bytes
 /// @param process the memory of the process, if it is a server
 /// @param lags the lag of each peer, by its replica
@@ -50,7 +50,7 @@ import java.util.stream.Collectors;
 public record StatusReport(
         Status replica,
         Serving serving,
-        Optional<String> unready,
+        List<Unready> unready,
         boolean refusesRedisWrites,
         Move move,
         List<ShardStatus> shards,
@@ -113,7 +113,7 @@ public record StatusReport(
                 values.put("progress", progress);
             }
         }
-        unready.ifPresent(why -> values.put("not_ready", why));
+        Unready.text(unready).ifPresent(why -> values.put("not_ready", why));
         values.put("redis_writes_refused", refusesRedisWrites);
         move.obstacle().ifPresent(why -> values.put("move", why));
         move.state().ifPresent(state -> values.put("move_state", state));
@@ -311,6 +311,7 @@ public record StatusReport(
         values.put("comparison", comparison().values());
         values.put("lost_writes", replica.lost().count());
         values.put("set_aside", setAside());
+        values.put("not_ready_reasons", unready.stream().map(it -> it.kind().label()).toList());
         values.put("trouble", trouble());
         values.put("faults", faults.values());
         values.put("certificates", certificates.values());

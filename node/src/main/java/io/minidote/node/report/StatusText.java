@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -54,21 +55,21 @@ public final class StatusText {
                 replica.cluster() == 0
                         ? "in no cluster yet"
                         : "cluster %016x".formatted(replica.cluster());
+        var kinds = report.unready().stream().map(Unready::kind).toList();
+        var reasons = Unready.text(report.unready());
         var serves =
                 switch (report.serving()) {
-                    case Serving.Yes() when report.comparison().contradiction().isPresent() ->
+                    case Serving.Yes() when kinds.equals(List.of(Unready.Kind.CONTRADICTED)) ->
                             "serves data that the majority contradicts";
                     case Serving.Yes() when report.certificates().hasExpired() ->
-                            "has an expired certificate, so new connections fail";
-                    case Serving.Yes()
-                            when report.unready().isPresent()
-                                    && !replica.clocks().isWrong(replica.self()) ->
-                            "is not ready: " + report.unready().get();
+                            "has an expired certificate, so new connections fail"
+                                    + reasons.map(why -> "; " + why).orElse("");
+                    case Serving.Yes() when kinds.equals(List.of(Unready.Kind.WRONG_CLOCK)) ->
+                            "serves with a wrong clock";
                     case Serving.Yes() ->
-                            replica.clocks().isWrong(replica.self())
-                                    ? "serves with a wrong clock"
-                                    : "serves";
-                    case Serving.NotYet(var progress) -> "does not serve yet: " + progress;
+                            reasons.map(why -> "is not ready: " + why).orElse("serves");
+                    case Serving.NotYet(var progress) ->
+                            "does not serve yet: " + reasons.orElse(progress);
                 };
         var writes =
                 report.refusesRedisWrites()

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -95,6 +96,7 @@ public final class SearchService implements AutoCloseable {
                             var made = new SearchService(node);
                             if (!node.ended().isDone()) {
                                 node.journal().readBy(made.indexer::start);
+                                node.indexRebuilds().measureBy(made::built);
                             }
                             return made;
                         });
@@ -105,6 +107,14 @@ public final class SearchService implements AutoCloseable {
                             service.close();
                         });
         return service;
+    }
+
+    /// The built part of an index; empty unless its build advances.
+    private OptionalDouble built(StoredIndex name) {
+        return indexes.status(name).stream()
+                .filter(index -> !index.isReady() && index.trouble().isEmpty())
+                .mapToDouble(IndexStatus::progress)
+                .findAny();
     }
 
     /// Empty if no API has asked for it.

@@ -4,6 +4,7 @@ import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.statistics.ClientInfo;
 import io.minidote.doors.sockets.ClientLoops;
+import io.minidote.replica.ReplicaAccess;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -57,7 +58,10 @@ public final class SentinelClients {
 
     /// Closes the connections if the node has just ceased to be ready. On the standby loop.
     public void check(ClientLoops loops) {
-        var leave = door.nodeInfo().shouldClientsLeave();
+        // A node that loads refuses its clients anyway, and `rebuild` waits on its connection.
+        var leave =
+                door.replica().serving() instanceof ReplicaAccess.Serving.Yes
+                        && door.nodeInfo().shouldClientsLeave();
         if (leave && !haveLeft) {
             door.connections().stream()
                     .filter(each ->

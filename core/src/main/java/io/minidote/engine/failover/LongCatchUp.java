@@ -1,0 +1,51 @@
+package io.minidote.engine.failover;
+
+import io.minidote.engine.context.ReplicaContext;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Follows a catch-up or state transfer that has outlasted `start.catch-up`, while clients are
+/// served. A second round covers the updates that the members have made during the first.
+final class LongCatchUp {
+    private final ReplicaContext context;
+    private final Presence presence;
+    private final Supplier<CatchUpWait> waits;
+    private @Nullable CatchUpWait current;
+    private boolean isSecondRound;
+
+    /// The latest time without a state transfer.
+    private Instant idle = Instant.EPOCH;
+
+    LongCatchUp(ReplicaContext context, Presence presence, Supplier<CatchUpWait> waits) {
+        this.context = context;
+        this.presence = presence;
+        this.waits = waits;
+    }
+
+    /// Null unless the replica is behind.
+    @Nullable CatchUpWait current() {
+        return current;
+    }
+
+    void follow(CatchUpWait wait) {
+        current = wait;
+        isSecondRound = false;
+    }
+
+    void step(Duration longTransfer) {
+        if (!context.stateFetcher.isBusy() || current != null || !context.serves()) {
+            idle = presence.now();
+        } else if (!presence.now().isBefore(idle.plus(longTransfer))) {
+            follow(waits.get());
+        }
+        var state = current == null ? null : current.step();
+        if (state == CatchUpWait.State.COMPLETE && !isSecondRound) {
+            current = waits.get();
+            isSecondRound = true;
+        } else if (state != CatchUpWait.State.ADVANCING) {
+            current = null;
+        }
+    }
+}
