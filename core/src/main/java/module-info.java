@@ -113,7 +113,8 @@ module io.minidote.core {
             io.minidote.doors,
             io.minidote.node,
             io.minidote.sim;
-    exports io.minidote.watch to
+    exports io.minidote.transfer to io.minidote.storage;
+exports io.minidote.watch to
             io.minidote.node,
             io.minidote.search;
 }

@@ -116,6 +116,12 @@ public final class AntiEntropy {
                 .toList();
     }
 
+    /// The latest clock that a peer has reported; the empty one before its first report.
+    public VectorClock reportedBy(ReplicaId replica) {
+        var peer = peers.get(replica);
+        return peer == null ? VectorClock.EMPTY : peer.clock.orElse(VectorClock.EMPTY);
+    }
+
     /// Assumes that the waiting events are as large as those in flight.
     private long unsent(PeerExchange peer) {
         var inFlight = Math.max(1, peer.sent - peer.has(self));

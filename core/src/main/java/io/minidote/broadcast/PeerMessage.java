@@ -162,7 +162,31 @@ public sealed interface PeerMessage {
     /// all before it.
     ///
     /// @param transfer the number that the donor has given to this transfer, 0 to begin one
-    record AskForState(long transfer, int from) implements PeerMessage {}
+    record AskForState(long transfer, int from) implements PeerMessage {
+
+        /// Ends a transfer early.
+        public static AskForState cancel(long transfer) {
+            return new AskForState(transfer, Integer.MAX_VALUE);
+        }
+
+        public boolean cancels() {
+            return from == Integer.MAX_VALUE;
+        }
+    }
+
+    /// A donor's report about a transfer.
+    sealed interface OfTransfer extends PeerMessage {
+        /// The format level of these messages.
+        int LEVEL = 5;
+    }
+
+    /// The donor is working on a transfer. Sent at its beginning, and for each repeated request.
+    ///
+    /// @param total the bytes of the state: an estimate while it is being written, 0 if unknown
+    record StateComing(long transfer, long total) implements OfTransfer {}
+
+    /// The donor can't continue a transfer, or can't begin one if the number is 0.
+    record StateEnded(long transfer, String why) implements OfTransfer {}
 
     /// A chunk of a state. All chunks of a transfer belong to the same state.
     ///

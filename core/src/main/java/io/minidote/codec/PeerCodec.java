@@ -70,6 +70,9 @@ public final class PeerCodec {
 
     private static final int HEALTH = 61;
 
+    private static final int STATE_COMING = 80;
+    private static final int STATE_ENDED = 81;
+
     /// A probe is written as a pull of the events of an invented origin with this name, and its
     /// echo as the empty answer. So replicas of every release answer it.
     private static final String PROBE = "minidote.probe";
@@ -180,6 +183,16 @@ public final class PeerCodec {
                 out.writeByte(ASK_FOR_STATE);
                 out.writeLong(transfer);
                 out.writeVarint(from);
+            }
+            case PeerMessage.StateComing(var transfer, var total) -> {
+                out.writeByte(STATE_COMING);
+                out.writeLong(transfer);
+                out.writeVarint(total);
+            }
+            case PeerMessage.StateEnded(var transfer, var why) -> {
+                out.writeByte(STATE_ENDED);
+                out.writeLong(transfer);
+                out.writeText(why);
             }
             case PeerMessage.State(var transfer, var index, var chunk) -> {
                 var place = place(transfer, index, chunk.end(), chunk.percent());
@@ -318,6 +331,10 @@ public final class PeerCodec {
                     case PULL -> readPull(in);
                     case PRUNED -> new PeerMessage.Pruned(in.readReplica(), in.readCounter());
                     case ASK_FOR_STATE -> new PeerMessage.AskForState(in.readLong(), readIndex(in));
+                    case STATE_COMING ->
+                            new PeerMessage.StateComing(
+                                    in.readLong(), in.readVarint(Long.MAX_VALUE, "a size"));
+                    case STATE_ENDED -> new PeerMessage.StateEnded(in.readLong(), in.readText());
                     case STATE -> readState(in);
                     case YOU_ARE_FORGOTTEN ->
                             new PeerMessage.YouAreForgotten(in.readReplica(), readReplicas(in));

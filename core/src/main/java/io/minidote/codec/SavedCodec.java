@@ -325,7 +325,7 @@ public final class SavedCodec {
         }
 
         /// @param known its objects are used in place of equal decoded ones
-        Reader(Known known, Layout layout) {
+        public Reader(Known known, Layout layout) {
             this(known, Scope.ALL, true, Objects.in(layout));
         }
 
@@ -373,7 +373,7 @@ public final class SavedCodec {
         }
 
         /// The part of it in [Known] objects.
-        long sharedWeight() {
+        public long sharedWeight() {
             return sharedWeight;
         }
 

@@ -143,7 +143,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
                 }
             }
             case ComparisonMessage.AskElsewhere(var donor) ->
-                    context.stateFetcher.redirect(from, donor, now);
+                    context.stateFetcher.redirect(from, donor);
         }
     }
 

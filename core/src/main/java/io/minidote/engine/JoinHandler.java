@@ -88,7 +88,7 @@ final class JoinHandler {
             context.send(donor.name(), new PeerMessage.AskToJoin(context.published().clock()));
         });
         if (context.phase == Phase.EMPTY) {
-            fetcher.begin(member, context.steadyTime);
+            fetcher.begin(member);
         }
     }
 

@@ -9,6 +9,7 @@ import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Evictor;
 import io.minidote.execution.StateMerge;
 import io.minidote.replica.Action;
+import io.minidote.replica.Input;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
@@ -65,21 +66,42 @@ final class MergeHandler {
     /// of a held origin is not fetched: it contains the result of the bad update.
     void pruned(ReplicaId peer, PeerMessage.Pruned pruned) {
         context.antiEntropy().refused(peer, pruned.origin());
-        var lacking = context.broadcast.taken().get(pruned.origin()) + 1 < pruned.wholeFrom();
-        if (lacking
+        var taken = context.broadcast.taken().get(pruned.origin());
+        if (taken + 1 < pruned.wholeFrom()
+                && !context.stateFetcher.isKeptElsewhere(peer, pruned.origin(), taken)
                 && context.phase != Phase.EMPTY
                 && !pruned.origin().equals(context.self)
                 && !faults.heldOrigins.contains(peer)
                 && !context.hasEnded) {
-            context.stateFetcher.begin(peer, context.steadyTime);
+            context.stateFetcher.begin(peer);
         }
     }
 
-    void state(ReplicaId from, PeerMessage.State chunk) {
-        context.stateFetcher.copy().want(context.delivered().isEmpty());
-        context.stateFetcher
-                .received(from, chunk, context.steadyTime)
-                .ifPresent(theirs -> beginMerge(from, theirs));
+    void handle(Input.OfTransfer result) {
+        var fetcher = context.stateFetcher;
+        switch (result) {
+            case Input.StateRead read -> context.donor.read(read);
+            case Input.SendFailed failed -> context.donor.failed(failed);
+            case Input.StateFound found -> fetcher.found(found);
+            case Input.StateStored stored -> fetcher.stored(stored);
+            case Input.FetchFailed failed -> fetcher.failed(failed);
+            case Input.StateLoaded loaded ->
+                    fetcher.loaded(loaded).ifPresent(donor -> loaded(donor, loaded));
+        }
+    }
+
+    private void loaded(ReplicaId donor, Input.StateLoaded loaded) {
+        if (!loaded.isWhole()) {
+            context.stateFetcher.refuse(
+                    "the memory has no room for it beside the data of this node",
+                    "run minidote rebuild here, or add memory");
+            return;
+        }
+        if (!context.delivered().isEmpty()) {
+            context.stateFetcher
+                    .dropFile(); // only a replica without data continues with exactly that state
+        }
+        beginMerge(donor, loaded.state());
     }
 
     private void beginMerge(ReplicaId donor, SavedState theirs) {
@@ -131,7 +153,6 @@ final class MergeHandler {
             adopt(current, false);
             return;
         }
-        context.stateFetcher.copy().drop();
         var budget = MESSAGES_IN_SLICE * context.settings.limits().messageBytes();
         var objects = new ArrayList<Objects.Entry<?, ?, ?>>();
         var isComplete =
@@ -161,6 +182,11 @@ final class MergeHandler {
         var view = theirs.view();
         var before = context.membership();
         var tooMuch = current.merge.finish(evictor.limitOfMerge());
+        if (tooMuch.isEmpty()
+                && context.state.level() >= DraftCodec.LEVEL
+                && context.state.answers().size() == view.answers().size()) {
+            context.stateFetcher.keepFile();
+        }
         endMerge(hasDraft && (tooMuch.isPresent() || !mayDraft()));
         refusedState = tooMuch.isPresent() ? view.clock() : VectorClock.EMPTY;
         if (tooMuch.isPresent()) {
@@ -183,12 +209,6 @@ final class MergeHandler {
         context.blockedUpdates.merged();
         context.outbox.countMerge();
         context.changed = true;
-        if (context.state.level() >= DraftCodec.LEVEL
-                && context.state.answers().size() == view.answers().size()) {
-            context.stateFetcher.copy().keep();
-        } else {
-            context.stateFetcher.copy().drop();
-        }
         context.outbox.emit(new Action.Adopt(context.saved()));
         context.note("took over the state of " + donor);
         context.broadcast.resume(remoteApplier::deliver);

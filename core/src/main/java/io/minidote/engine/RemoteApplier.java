@@ -116,7 +116,7 @@ final class RemoteApplier {
     void probed(ReplicaId from, PeerMessage.Probe probe) {
         context.send(from.name(), new PeerMessage.Echo(probe.number()));
         context.antiEntropy().probed(from, context.broadcast.taken());
-        context.stateFetcher.probed(from, context.steadyTime);
+        context.stateFetcher.probed(from);
     }
 
     private void reportReceived(ReplicaId from, ReplicaId origin, boolean end, boolean fresh) {

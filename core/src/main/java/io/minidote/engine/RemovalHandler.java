@@ -224,7 +224,7 @@ final class RemovalHandler {
                                 context.joinDecision::isComplete);
         unknownSince = unknown.map(_ -> unknownSince.orElse(context.steadyTime));
         if (unknownSince.filter(this::isLongAgo).isPresent()) {
-            context.stateFetcher.begin(unknown.orElseThrow(), context.steadyTime);
+            context.stateFetcher.begin(unknown.orElseThrow());
             unknownSince = Optional.of(context.steadyTime);
         }
     }

@@ -349,7 +349,7 @@ public final class Replica {
             case Input.NameInUse(var isInUse) -> context.identityCheck.nameInUse(isInUse);
             case Input.Fetched(var fetch, var frames, var wholeFrom) ->
                     context.antiEntropy().fetched(fetch, frames, wholeFrom);
-            case Input.StateRead read -> context.donor.read(read);
+            case Input.OfTransfer result -> mergeHandler.handle(result);
             case Input.Drafted(var slice) -> mergeHandler.drafted(slice);
             case Input.Capture() -> captureWanted = true;
             case Input.FoundCluster() -> context.joinDecision.declareAlone();
@@ -492,7 +492,8 @@ public final class Replica {
             case PeerMessage.Probe probe -> remoteApplier.probed(from, probe);
             case PeerMessage.Echo(var number) -> context.transit.echoed(from.name(), number);
             case PeerMessage.Pruned pruned -> mergeHandler.pruned(from, pruned);
-            case PeerMessage.State chunk -> mergeHandler.state(from, chunk);
+            case PeerMessage.State chunk -> context.stateFetcher.received(from, chunk);
+            case PeerMessage.OfTransfer report -> context.stateFetcher.received(from, report);
             case PeerMessage.AskForState ask -> stateRequests.asked(from, ask);
             case PeerMessage.AskForRights question -> rightsHandler.asked(from, question);
             case PeerMessage.RunsKnown known -> identityHandler.compare(from, known);
@@ -546,7 +547,7 @@ public final class Replica {
             context.donor
                     .wanting()
                     .forEach(to -> context.handovers().gave(to, context.delivered()));
-            context.donor.begin(context.saved(), context.steadyTime);
+            context.donor.begin(context.saved());
         }
         context.outbox.endBatch();
     }
@@ -631,7 +632,9 @@ public final class Replica {
                         context.stateFetcher.whole(),
                         context.donor.whole(),
                         context.stateFetcher.bytes(),
-                        context.donor.bytes()),
+                        context.donor.bytes(),
+                        context.stateFetcher.failures(),
+                        context.stateFetcher.failure()),
                 comparisonHandler.status(),
                 new Status.Lost(context.lostWrites.count(), context.lostWrites.latest()),
                 context.copies.status(),

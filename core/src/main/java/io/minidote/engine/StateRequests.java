@@ -60,7 +60,7 @@ final class StateRequests {
             if (!joins.mayServe(from) || !reports.mayGive(from)) {
                 return false;
             }
-            context.donor.asked(from, ask, context.steadyTime);
+            context.donor.asked(from, ask);
         }
         return true;
     }

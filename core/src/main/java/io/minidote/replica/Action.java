@@ -4,11 +4,14 @@ import io.minidote.base.Bytes;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.StateChunk;
 import io.minidote.clock.ReplicaId;
 import io.minidote.comparison.HashJob;
+import io.minidote.state.MemoryLimit;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
+import io.minidote.store.Layout;
 import io.minidote.transaction.Announcement;
 import java.time.Duration;
 import java.util.List;
@@ -54,13 +57,52 @@ public sealed interface Action {
     /// Writes a snapshot.
     record Save(SavedState saved) implements Action {}
 
-    /// Cuts `saved` into the chunks of a state transfer, and reads `count` of them from the chunk
-    /// `from` on. [Input.StateRead] has the result. Each transfer has one such request at a time,
-    /// always with the same `saved`.
-    record ReadState(long transfer, SavedState saved, int from, int count) implements Action {}
+    /// Work on the file of a state transfer. [Input.SendFailed] and [Input.FetchFailed] report
+    /// failures.
+    sealed interface OfTransfer extends Action {}
 
-    /// Ends the reading of a transfer.
-    record EndState(long transfer) implements Action {}
+    /// Begins to write the snapshot that a transfer sends.
+    record WriteState(long transfer, SavedState saved) implements OfTransfer {}
+
+    /// Reads up to `count` chunks of a transfer, as soon as the chunk `from` is written. It
+    /// replaces a request that still waits. [Input.StateRead] has the result.
+    record ReadState(long transfer, int from, int count) implements OfTransfer {}
+
+    /// Deletes the snapshot of a transfer.
+    record EndState(long transfer) implements OfTransfer {}
+
+    /// Opens the file for a peer's state, and decodes it while it grows. [Input.StateLoaded] has
+    /// the result.
+    ///
+    /// @param transfer the donor's number, for [Input.StateFound]; 0 if the donor can't continue a
+    ///   transfer
+    /// @param resumes whether to continue the file that was found. [Input.StateStored] reports its
+    ///   length
+    record OpenState(
+            long attempt,
+            ReplicaId donor,
+            long transfer,
+            boolean resumes,
+            MemoryLimit memory,
+            Layout layout)
+            implements OfTransfer {}
+
+    /// Appends to that file. [Input.StateStored] follows every few chunks, and the last one.
+    record StoreState(StateChunk chunk) implements OfTransfer {}
+
+    /// Deletes that file.
+    record DropState() implements OfTransfer {}
+
+    /// Makes that file the draft of the next [Adopt]: it has all its answers and objects.
+    record KeepState() implements Action {}
+
+    /// Keeps frames that receivers of a state lack, whatever their age. It replaces the one before.
+    ///
+    /// @param from the index of the first such frame
+    /// @param bytes maximum size of the log beyond `log.retention.bytes`
+    record KeepLog(long from, long bytes) implements Action {
+        public static final KeepLog NOTHING = new KeepLog(Long.MAX_VALUE, 0);
+    }
 
     /// Writes the state `saved`, into which the state of another replica has been merged. The merge
     /// counts as one append. It comes after the appends listed before it and before everything
@@ -72,12 +114,7 @@ public sealed interface Action {
     /// [Input.Drafted] reports the end of the writing, and the merge continues then.
     record Draft(long slice, List<Objects.Entry<?, ?, ?>> objects) implements Action {}
 
-    /// Writes the next unit of a peer's state ahead of an [Adopt], without its header. The units
-    /// since the last [Adopt] or [DropDraft] have all its answers and objects, and replace
-    /// [Draft]s.
-    record DraftCopy(Bytes unit) implements Action {}
-
-    /// Discards the content of all [Draft]s and [DraftCopy]s so far.
+    /// Discards the content of all [Draft]s so far.
     record DropDraft() implements Action {}
 
     /// Logs a message for the operator.

@@ -12,6 +12,7 @@ import io.minidote.comparison.ComparisonSettings;
 import io.minidote.comparison.HashJob;
 import io.minidote.crdt.Key;
 import io.minidote.membership.Bans;
+import io.minidote.state.SavedState;
 import io.minidote.state.StrongRule;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
@@ -254,10 +255,42 @@ public sealed interface Input {
         }
     }
 
-    /// The chunks that [Action.ReadState] has read; fewer than requested at the end of the state.
-    record StateRead(long transfer, List<StateChunk> chunks) implements Input {
+    /// A result of the work on the file of a state transfer.
+    sealed interface OfTransfer extends Input {}
+
+    /// The chunks that [Action.ReadState] has read: at least one.
+    ///
+    /// @param offset the bytes of the state before them
+    /// @param total the bytes of the whole state; an estimate while it is being written
+    record StateRead(long transfer, int from, List<StateChunk> chunks, long offset, long total)
+            implements OfTransfer {
         public StateRead {
             chunks = List.copyOf(chunks);
+        }
+    }
+
+    /// The snapshot of a transfer can't be written or read.
+    record SendFailed(long transfer, String why) implements OfTransfer {}
+
+    /// The disk has a peer's state, or its beginning. Comes with the first step.
+    record StateFound(ReplicaId donor, long transfer, VectorClock clock) implements OfTransfer {}
+
+    /// The length of the file of [Action.OpenState].
+    record StateStored(long attempt, int chunks, long bytes, boolean isComplete)
+            implements OfTransfer {}
+
+    /// That file is complete, and has been decoded.
+    ///
+    /// @param isWhole false if the memory had no room for it; `state` then has no objects and
+    ///   answers
+    record StateLoaded(long attempt, SavedState state, boolean isWhole) implements OfTransfer {}
+
+    /// That file can't be written or decoded.
+    record FetchFailed(long attempt, Cause cause, String why) implements OfTransfer {
+        public enum Cause {
+            DAMAGE,
+            MEMORY,
+            DISK_FULL
         }
     }
 

@@ -11,8 +11,11 @@ import io.minidote.membership.Member;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.LostWrite;
+import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The state of a replica, for operators and programs.
 ///
@@ -100,23 +103,79 @@ public record Status(
     /// @param giving the transfers from this replica in progress
     /// @param fetched number of complete states received
     /// @param given number of complete states sent
+    /// @param failures number of transfers to this replica that have ended early
+    /// @param failure the reason for the latest of them
     public record States(
             Optional<Transfer> fetching,
             List<Transfer> giving,
             long fetched,
             long given,
             long bytesFetched,
-            long bytesGiven) {
+            long bytesGiven,
+            long failures,
+            Optional<String> failure) {
         public States {
             giving = List.copyOf(giving);
+        }
+
+        /// Whether there is a transfer that is not interrupted.
+        public boolean isActive() {
+            return Stream.concat(fetching.stream(), giving.stream())
+                    .anyMatch(each -> each.stage() != Transfer.Stage.INTERRUPTED);
         }
     }
 
     /// A transfer in progress.
     ///
     /// @param peer the replica that sends the state, or receives it
-    /// @param percent the part that was received, or sent
-    public record Transfer(ReplicaId peer, int percent) {}
+    /// @param bytes the part that has arrived
+    /// @param total the size of the state: an estimate until the donor has written it, 0 if unknown
+    /// @param rate the recent bytes per second
+    public record Transfer(ReplicaId peer, Stage stage, long bytes, long total, long rate) {
+
+        public enum Stage {
+            /// The next chunk is late, usually because the donor is still writing it.
+            WAITING,
+            COPYING,
+            /// The peer is silent.
+            INTERRUPTED,
+            LOADING,
+            MERGING;
+
+            @Override
+            public String toString() {
+                return name().toLowerCase(Locale.ROOT);
+            }
+        }
+
+        public int percent() {
+            return total == 0 ? 0 : (int) (100 * bytes / total);
+        }
+
+        /// The time until the last byte, at the recent rate.
+        public Optional<Duration> left() {
+            return rate == 0 || total == 0
+                    ? Optional.empty()
+                    : Optional.of(Duration.ofSeconds(Math.ceilDiv(total - bytes, rate)));
+        }
+
+        /// Such as `12.0 MiB of 48.0 MiB, 4.0 MiB/s, 9 s left`.
+        public String text() {
+            return size(bytes)
+                    + (total == 0 ? "" : " of " + size(total))
+                    + ", "
+                    + (rate > 0
+                            ? size(rate) + "/s"
+                            : stage == Stage.WAITING ? "waiting for the donor's snapshot" : stage)
+                    + left().map(time -> ", %d s left".formatted(time.toSeconds())).orElse("");
+        }
+
+        public static String size(long bytes) {
+            return bytes < 1 << 20
+                    ? Math.ceilDiv(bytes, 1 << 10) + " KiB"
+                    : String.format(Locale.ROOT, "%.1f MiB", bytes / (double) (1 << 20));
+        }
+    }
 
     public Status {
         members = List.copyOf(members);

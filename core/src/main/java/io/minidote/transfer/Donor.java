@@ -3,53 +3,72 @@ package io.minidote.transfer;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.StateChunk;
 import io.minidote.broadcast.Transit;
 import io.minidote.clock.ReplicaId;
-import io.minidote.codec.StateChunks;
+import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Status;
+import io.minidote.replica.Status.Transfer.Stage;
 import io.minidote.state.SavedState;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 
 /// Sends this replica's state to replicas that lack updates which the logs no longer have.
 ///
-/// Each transfer sends one immutable state, even if the replica changes meanwhile. The receiver
-/// sets the pace by its acknowledgements; at most a window is sent ahead. The window grows with
-/// each acknowledgement, up to half of `limit.window`. A chunk is sent again only if the receiver
-/// requests it after [Transit] has shown that the first copy is not on its way.
+/// Each transfer has its own snapshot file, which is sent while it is being written. The file
+/// outlasts an outage of the receiver, which may continue at any chunk.
+///
+/// The receiver sets the pace by its acknowledgements; at most a window is sent ahead. The window
+/// grows with each acknowledgement, up to half of `limit.window`. A chunk is sent again only if the
+/// receiver requests it after [Transit] has shown that the first copy is not on its way.
 public final class Donor {
 
     /// The window in chunks, at the beginning and after a loss. No more are read at a time.
     static final int WINDOW = 16;
 
-    /// Number of intervals without a request after which a transfer ends.
-    private static final int IDLE = 10;
+    /// Number of intervals without a request after which a receiver counts as silent.
+    private static final int SILENT = 10;
+
+    /// Number of intervals in which the request for a new transfer gets the file of the last one.
+    /// Receivers of earlier releases begin again whenever a chunk takes three intervals. A receiver
+    /// that had no room returns later than this, and needs a newer state.
+    private static final int REUSED = 25;
+
+    /// Number of intervals without a new file after a failed one.
+    private static final int AFTER_FAILURE = 10;
 
     /// @param mark see [Transit#mark]
-    private record Sent(long mark, int percent) {}
+    /// @param end the bytes of the state up to the end of the chunk
+    private record Sent(long mark, long end) {}
 
     private static final class Transfer {
         final long number;
-        final String to;
-        final SavedState saved;
+        final ReplicaId to;
+        final VectorClock clock;
+        final TransferMeter meter;
 
         /// The chunk requested last. All before it have arrived.
         int asked;
 
-        /// Number of chunks sent.
-        int sent;
+        /// The next chunk to send, and its highest value so far.
+        int next;
+
+        int reached;
+
+        /// The number of chunks; negative until the last one was read.
+        int length = -1;
 
         /// Maximum chunks that are sent and not yet acknowledged.
         int window = WINDOW;
@@ -57,25 +76,24 @@ public final class Donor {
         /// The chunks that are sent and not yet acknowledged, by their index.
         final NavigableMap<Integer, Sent> inFlight = new TreeMap<>();
 
-        boolean reading;
-        boolean ended;
-        int percent;
+        long lastMark;
+        boolean isReading;
         Instant heard;
 
-        Transfer(long number, String to, SavedState saved, Instant heard) {
+        Transfer(long number, ReplicaId to, VectorClock clock, TransferMeter meter, Instant heard) {
             this.number = number;
             this.to = to;
-            this.saved = saved;
+            this.clock = clock;
+            this.meter = meter;
             this.heard = heard;
         }
     }
 
-    private final int most;
-    private final Duration retryAfter;
-    private final Duration idleAfter;
+    private final ExchangeLimits limits;
     private final int widestWindow;
     private final Transit transit;
-    private final TransferOutput out;
+    private final TransferContext context;
+    private final KeptLog keptLog;
 
     private final Map<ReplicaId, Transfer> transfers = new TreeMap<>();
 
@@ -84,92 +102,152 @@ public final class Donor {
 
     /// The replicas that wait for another transfer to end, with the time of their latest request.
     /// The first one is next, unless it has stopped to request a state.
-    private final SequencedMap<ReplicaId, Instant> refused = new LinkedHashMap<>();
+    private final SequencedMap<ReplicaId, Instant> queued = new LinkedHashMap<>();
 
     private long nextNumber;
     private long bytes;
     private long whole;
+    private Instant now = Instant.EPOCH;
+
+    /// The latest failure of a file, and the earliest time of the next one.
+    private String failure = "";
+
+    private Instant notBefore = Instant.EPOCH;
 
     /// @param firstNumber random, so that no transfer has the number of one before a restart.
     ///   Otherwise a receiver that continues an old transfer could get chunks of another state
-    public Donor(long firstNumber, ExchangeLimits limits, Transit transit, TransferOutput out) {
+    public Donor(
+            long firstNumber, ExchangeLimits limits, Transit transit, TransferContext context) {
         nextNumber = firstNumber;
-        most = limits.transfers();
-        retryAfter = limits.retryAfter();
-        widestWindow = (int) Math.max(WINDOW, limits.windowBytes() / 2 / StateChunks.USUAL_BYTES);
+        this.limits = limits;
+        widestWindow =
+                Math.clamp(
+                        limits.windowBytes() / 2 / StateChunk.USUAL_BYTES,
+                        WINDOW,
+                        StateFetcher.MOST_UNSTORED / 2);
         this.transit = transit;
-        idleAfter = Durations.times(retryAfter, IDLE);
-        this.out = out;
+        this.context = context;
+        keptLog = new KeptLog(intervals(TransferMeter.KEPT), context);
+    }
+
+    private Duration intervals(int count) {
+        return Durations.times(limits.retryAfter(), count);
+    }
+
+    private boolean isSilent(Transfer transfer, int count) {
+        return transfer.heard.plus(intervals(count)).isBefore(now);
     }
 
     /// Handles the request of a replica for a state. If there are too many transfers, it waits for
     /// its turn, and repeats the request meanwhile.
-    public void asked(ReplicaId by, PeerMessage.AskForState ask, Instant now) {
+    public void asked(ReplicaId by, PeerMessage.AskForState ask) {
         var transfer = transfers.get(by);
         if (ask.transfer() == 0) {
-            if (transfer != null && transfer.sent > 0) {
-                transfer.heard = now;
-                var last = transfer.inFlight.lastEntry();
-                if (last == null || transit.mayRepeat(transfer.to, last.getValue().mark())) {
-                    end(by, transfer);
-                }
+            askedForNew(by);
+        } else if (transfer == null || transfer.number != ask.transfer()) {
+            if (!ask.cancels()) {
+                tell(by, new PeerMessage.StateEnded(ask.transfer(), "it no longer has the file"));
             }
-            if (!transfers.containsKey(by) && !wanting.contains(by)) {
-                refused.put(by, now);
-                admit(now);
+        } else if (ask.cancels()) {
+            abandon(transfer, "the receiver has cancelled it");
+        } else {
+            proceed(transfer, ask.from());
+        }
+        admit();
+    }
+
+    private void askedForNew(ReplicaId by) {
+        var transfer = transfers.get(by);
+        if (transfer != null && !isSilent(transfer, REUSED)) {
+            proceed(transfer, 0);
+            return;
+        }
+        for (var earlier : List.copyOf(transfers.values())) {
+            if (earlier.to.name().equals(by.name())) {
+                abandon(earlier, "the receiver has begun again");
             }
-        } else if (transfer != null && transfer.number == ask.transfer()) {
-            transfer.heard = now;
-            proceed(by, transfer, ask.from());
-            admit(now);
+        }
+        if (now.isBefore(notBefore)) {
+            tell(by, new PeerMessage.StateEnded(0, failure));
+        } else if (!wanting.contains(by)) {
+            queued.put(by, now);
         }
     }
 
-    private void admit(Instant now) {
-        while (!refused.isEmpty() && transfers.size() + wanting.size() < most) {
-            var next = refused.pollFirstEntry();
-            if (!next.getValue().plus(retryAfter).isBefore(now)) {
+    private void admit() {
+        while (!queued.isEmpty() && transfers.size() + wanting.size() < limits.transfers()) {
+            var next = queued.pollFirstEntry();
+            if (!next.getValue().plus(limits.retryAfter()).isBefore(now)) {
                 wanting.add(next.getKey());
             }
         }
     }
 
-    private void proceed(ReplicaId by, Transfer transfer, int from) {
-        var isRepeated = from == transfer.asked;
-        var acknowledged = Math.clamp(from, transfer.asked, transfer.sent);
-        transfer.window =
-                Math.min(widestWindow, transfer.window + (acknowledged - transfer.asked + 1) / 2);
-        transfer.asked = acknowledged;
-        while (!transfer.inFlight.isEmpty() && transfer.inFlight.firstKey() < acknowledged) {
-            transfer.percent = transfer.inFlight.pollFirstEntry().getValue().percent();
-        }
-        if (transfer.reading || from != acknowledged) {
+    private void proceed(Transfer transfer, int from) {
+        transfer.heard = now;
+        if (from > transfer.reached) {
             return;
         }
-        if (from < transfer.sent) {
-            var mark = transfer.inFlight.firstEntry().getValue().mark();
-            if (isRepeated
-                    ? transit.mayRepeat(transfer.to, mark)
-                    : transit.hasPassed(transfer.to, mark)) {
-                transfer.sent = from;
-                transfer.ended = false;
-                transfer.window = WINDOW;
-                transfer.inFlight.clear();
-            }
+        if (from == transfer.length) {
+            complete(transfer);
+            return;
         }
-        if (transfer.ended && from == transfer.sent) {
-            whole++;
-            end(by, transfer);
+        var peer = transfer.to.name();
+        var isRepeated = from <= transfer.asked;
+        if (isRepeated) {
+            tellProgress(transfer);
         } else {
-            read(transfer);
+            acknowledge(transfer, from);
         }
+        var sent = transfer.inFlight.get(from);
+        var mark = sent == null ? transfer.lastMark : sent.mark();
+        var isLost =
+                from < transfer.next
+                        && (isRepeated
+                                ? transit.mayRepeat(peer, mark)
+                                : transit.hasPassed(peer, mark));
+        if (isLost || from > transfer.next) {
+            transfer.asked = from;
+            transfer.next = from;
+            transfer.window = WINDOW;
+            transfer.inFlight.clear();
+            transfer.isReading = false;
+        }
+        read(transfer);
+    }
+
+    private void acknowledge(Transfer transfer, int from) {
+        transfer.window = Math.min(widestWindow, transfer.window + (from - transfer.asked + 1) / 2);
+        transfer.asked = from;
+        while (!transfer.inFlight.isEmpty() && transfer.inFlight.firstKey() < from) {
+            transfer.meter.advanceTo(transfer.inFlight.pollFirstEntry().getValue().end());
+        }
+    }
+
+    private void tellProgress(Transfer transfer) {
+        tell(transfer.to, new PeerMessage.StateComing(transfer.number, transfer.meter.total()));
+    }
+
+    private void tell(ReplicaId peer, PeerMessage.OfTransfer message) {
+        if (resumes(peer)) {
+            context.send(peer.name(), message);
+        }
+    }
+
+    private boolean resumes(ReplicaId peer) {
+        return context.accepts(peer, PeerMessage.OfTransfer.LEVEL);
     }
 
     /// The replicas that receive this replica's state, and how much of it has arrived.
     public List<Status.Transfer> transfers() {
-        return transfers.entrySet().stream()
-                .map(each -> new Status.Transfer(each.getKey(), each.getValue().percent))
-                .toList();
+        return transfers.values().stream().map(this::status).toList();
+    }
+
+    private Status.Transfer status(Transfer transfer) {
+        var stage =
+                transfer.isReading && transfer.inFlight.isEmpty() ? Stage.WAITING : Stage.COPYING;
+        return transfer.meter.status(
+                transfer.to, isSilent(transfer, SILENT) ? Stage.INTERRUPTED : stage);
     }
 
     /// Bytes of states that were sent, repeated ones included.
@@ -182,9 +260,14 @@ public final class Donor {
         return whole;
     }
 
-    /// True if a replica receives a state or waits for one.
+    /// True if a replica receives a state or waits for one. Silent receivers don't count.
     public boolean isBusy() {
-        return !transfers.isEmpty() || !wanting.isEmpty() || !refused.isEmpty();
+        for (var transfer : transfers.values()) {
+            if (!isSilent(transfer, SILENT)) {
+                return true;
+            }
+        }
+        return !wanting.isEmpty() || !queued.isEmpty();
     }
 
     /// Whether a replica waits for [#begin].
@@ -197,54 +280,132 @@ public final class Donor {
     }
 
     /// Begins to send `saved` to all replicas that wait.
-    public void begin(SavedState saved, Instant now) {
+    public void begin(SavedState saved) {
         for (var by : wanting) {
             nextNumber += nextNumber == 0 ? 1 : 0; // 0 requests a new transfer
-            var transfer = new Transfer(nextNumber++, by.name(), saved, now);
+            var meter = new TransferMeter(limits, now);
+            var transfer = new Transfer(nextNumber++, by, saved.view().clock(), meter, now);
             transfers.put(by, transfer);
+            keptLog.begin(by, saved);
+            note("sending the state to " + by);
+            context.hold(new Action.WriteState(transfer.number, saved));
+            tellProgress(transfer);
             read(transfer);
         }
         wanting.clear();
     }
 
     private void read(Transfer transfer) {
-        var count = Math.min(WINDOW, transfer.asked + transfer.window - transfer.sent);
-        if (!transfer.ended && count > 0) {
-            transfer.reading = true;
-            out.hold(new Action.ReadState(transfer.number, transfer.saved, transfer.sent, count));
+        var count = Math.min(WINDOW, transfer.asked + transfer.window - transfer.next);
+        if (!transfer.isReading && transfer.next != transfer.length && count > 0) {
+            transfer.isReading = true;
+            context.hold(new Action.ReadState(transfer.number, transfer.next, count));
         }
     }
 
-    /// Sends the chunks that were read.
+    private Optional<Transfer> find(long number) {
+        return transfers.values().stream().filter(each -> each.number == number).findFirst();
+    }
+
+    /// Sends the chunks that were read, unless the receiver has asked for others meanwhile.
     public void read(Input.StateRead read) {
-        for (var transfer : transfers.values()) {
-            if (transfer.number == read.transfer()) {
-                transfer.reading = false;
-                for (var chunk : read.chunks()) {
-                    out.send(
-                            transfer.to,
-                            new PeerMessage.State(transfer.number, transfer.sent, chunk));
-                    transfer.inFlight.put(
-                            transfer.sent++, new Sent(transit.mark(), chunk.percent()));
-                    transfer.ended = chunk.last();
-                    bytes += chunk.bytes().length();
-                }
-                read(transfer);
+        find(read.transfer())
+                .filter(transfer -> transfer.isReading && transfer.next == read.from())
+                .ifPresent(transfer -> send(transfer, read));
+    }
+
+    private void send(Transfer transfer, Input.StateRead read) {
+        transfer.isReading = false;
+        if (read.total() != transfer.meter.total() || transfer.inFlight.isEmpty()) {
+            transfer.meter.expect(read.total());
+            tellProgress(transfer);
+        }
+        var end = read.offset();
+        transfer.lastMark = transit.mark();
+        for (var chunk : read.chunks()) {
+            context.send(
+                    transfer.to.name(),
+                    new PeerMessage.State(transfer.number, transfer.next, chunk));
+            end += chunk.bytes().length();
+            bytes += chunk.bytes().length();
+            transfer.inFlight.put(transfer.next++, new Sent(transfer.lastMark, end));
+            if (chunk.last()) {
+                transfer.length = transfer.next;
             }
         }
+        transfer.reached = Math.max(transfer.reached, transfer.next);
+        read(transfer);
+    }
+
+    /// The file of a transfer can't be written or read.
+    public void failed(Input.SendFailed failed) {
+        find(failed.transfer())
+                .ifPresent(transfer -> {
+                    failure = failed.why();
+                    notBefore = now.plus(intervals(AFTER_FAILURE));
+                    tell(transfer.to, new PeerMessage.StateEnded(transfer.number, failure));
+                    abandon(transfer, failure);
+                });
     }
 
     public void tick(Instant now) {
-        for (var each : new ArrayList<>(transfers.entrySet())) {
-            if (each.getValue().heard.plus(idleAfter).isBefore(now)) {
-                end(each.getKey(), each.getValue());
-            }
+        this.now = now;
+        if (!transfers.isEmpty()) {
+            queued.values().removeIf(asked -> asked.plus(intervals(SILENT)).isBefore(now));
+            List.copyOf(transfers.values()).forEach(this::tick);
         }
-        admit(now);
+        keptLog.tick(now);
+        admit();
     }
 
-    private void end(ReplicaId by, Transfer transfer) {
-        transfers.remove(by);
-        out.hold(new Action.EndState(transfer.number));
+    private void tick(Transfer transfer) {
+        var isCovered =
+                isSilent(transfer, 1) && context.reportedBy(transfer.to).covers(transfer.clock);
+        if (isCovered && transfer.length >= 0) {
+            complete(transfer); // the last acknowledgement was lost
+        } else if (context.isForgotten(transfer.to)) {
+            abandon(transfer, "the receiver is no longer a member");
+        } else if (isSilent(transfer, isCovered ? SILENT : patience(transfer))) {
+            abandon(transfer, "the receiver is silent");
+        } else if (transfer.meter.tick(now)) {
+            note("sending the state to %s: %s".formatted(transfer.to, status(transfer).text()));
+        }
+    }
+
+    /// The number of intervals for which the file of a silent receiver is kept.
+    private int patience(Transfer transfer) {
+        var isAwaited = !queued.isEmpty();
+        if (context.isDiskFull() || isAwaited && transfer.meter.isCheapToRepeat()) {
+            return SILENT;
+        }
+        if (!resumes(transfer.to)) {
+            return REUSED;
+        }
+        return isAwaited ? TransferMeter.OUTAGE : TransferMeter.KEPT;
+    }
+
+    private void complete(Transfer transfer) {
+        whole++;
+        transfer.meter.advanceTo(transfer.meter.total());
+        note("sent the state to %s: %s".formatted(transfer.to, transfer.meter.summary(now)));
+        keptLog.sent(transfer.to, now);
+        end(transfer);
+    }
+
+    private void abandon(Transfer transfer, String why) {
+        note(
+                "the transfer to %s has ended after %s: %s"
+                        .formatted(transfer.to, transfer.meter.summary(now), why));
+        keptLog.abandon(transfer.to);
+        end(transfer);
+    }
+
+    private void end(Transfer transfer) {
+        transfers.remove(transfer.to);
+        context.hold(new Action.EndState(transfer.number));
+    }
+
+    private void note(String text) {
+        context.emit(new Action.Note(text));
     }
 }

@@ -1,135 +1,104 @@
 package io.minidote.transfer;
 
-import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
+import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.broadcast.Transit;
 import io.minidote.clock.ReplicaId;
-import io.minidote.codec.SavedCodec;
-import io.minidote.codec.StateChunks;
 import io.minidote.replica.Action;
+import io.minidote.replica.Input;
 import io.minidote.replica.Status;
 import io.minidote.state.MemoryLimit;
-import io.minidote.state.SavedState;
 import io.minidote.store.Layout;
+import io.minidote.transfer.Fetch.Step;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /// Fetches the state of another replica, one at a time, if the logs no longer have the missing
 /// updates.
 ///
-/// Chunks are decoded in their order as they arrive, beside the data of this replica. Chunks that
-/// arrive early wait, at most a window of them. The state is used when it is complete. A state that
-/// does not fit into memory is abandoned as soon as that is certain.
+/// Chunks go to a file in their order, and a [StateLoader] decodes that file while it grows. The
+/// transfer continues at the end of the file after a pause, an outage or a restart.
 public final class StateFetcher {
 
-    /// Number of requests without an answer after which another donor may be tried.
-    private static final int MOST_ATTEMPTS = 6;
+    /// Number of chunks on their way to the disk from which on no more are requested.
+    private static final int LAGGING = 64;
 
-    /// Number of requests without an answer after which a new transfer is begun: the donor may have
-    /// ended the old one.
-    private static final int ATTEMPTS_OF_ONE = 3;
+    /// The same from which on further chunks are dropped.
+    static final int MOST_UNSTORED = 1024;
 
-    /// Number of requests that don't count, because the chunks may be queued behind the updates
-    /// that arrive from the donor.
-    private static final int MOST_EXCUSES = 60;
+    /// Number of ignored requests after which a donor of an earlier release has probably ended the
+    /// transfer.
+    private static final int FIRST_TOLERANCE = 3;
 
-    /// Number of usual intervals before the next transfer, after a state that did not fit.
+    /// Number of intervals before the next transfer, after a state that did not fit.
     private static final int PATIENCE = 30;
 
-    private static final class Transfer {
-        final ReplicaId donor;
-        StateChunks.Reader reader;
-
-        /// The number that the donor has given to it, 0 until its first chunk has arrived.
-        long number;
-
-        /// The first chunk that has not arrived.
-        int next;
-
-        /// The chunk requested last.
-        int asked;
-
-        int percent;
-        final TreeMap<Integer, StateChunk> ahead = new TreeMap<>();
-        Instant askedAt = Instant.MIN;
-
-        /// The requests since the latest chunk: those that the donor has not answered although it
-        /// is heard, those while it is silent, and those that don't count.
-        int attempts;
-
-        int silences;
-        int excuses;
-        Instant progressed;
-
-        Transfer(ReplicaId donor, StateChunks.Reader reader, Instant now) {
-            this.donor = donor;
-            this.reader = reader;
-            progressed = now;
-        }
-    }
-
-    private final Duration retryAfter;
+    private final ExchangeLimits limits;
     private final Transit transit;
     private final MemoryLimit memory;
-    private final LongSupplier weightHere;
-    private final SavedCodec.Known known;
     private final Layout layout;
-    private final TransferOutput out;
-    private final StateCopy copy;
-    private Optional<Transfer> current = Optional.empty();
+    private final TransferContext context;
+    private @Nullable Fetch current;
 
-    /// The reason why the last state did not fit.
+    /// The reason why the last state did not fit into the memory or onto the disk.
     private Optional<String> refusal = Optional.empty();
 
-    /// The donor of the complete state that is being merged. No other is fetched meanwhile.
-    private Optional<ReplicaId> merging = Optional.empty();
+    private boolean lacksMemory;
 
+    /// The reason why the latest attempt has ended early, and its number at the donor.
+    private Optional<String> failure = Optional.empty();
+
+    private long cancelled;
+
+    /// A donor of an earlier release is silent while it encodes a large key, too. So this number
+    /// doubles with each attempt that it ends.
+    private int tolerance = FIRST_TOLERANCE;
+
+    /// The donor of the latest complete state.
+    private Optional<ReplicaId> lastDonor = Optional.empty();
+
+    private long attempts;
+    private long failures;
     private long bytes;
     private long whole;
+    private Instant now = Instant.EPOCH;
 
     /// The earliest time of the next transfer.
     private Instant notBefore = Instant.EPOCH;
 
-    /// @param weightHere the weight of this replica's data
-    /// @param known the objects of this replica; equal ones of the state need no memory of their
-    ///   own
+    /// Until then the next attempt is expected to follow a failed one.
+    private Instant retriesUntil = Instant.EPOCH;
+
+    /// Until then the last donor keeps its log.
+    private Instant logKeptUntil = Instant.EPOCH;
+
     /// @param layout the layout of the objects in memory
     public StateFetcher(
-            Duration retryAfter,
+            ExchangeLimits limits,
             Transit transit,
             MemoryLimit memory,
-            LongSupplier weightHere,
-            SavedCodec.Known known,
             Layout layout,
-            TransferOutput out) {
-        this.retryAfter = retryAfter;
+            TransferContext context) {
+        this.limits = limits;
         this.transit = transit;
         this.memory = memory;
-        this.weightHere = weightHere;
-        this.known = known;
         this.layout = layout;
-        this.out = out;
-        copy = new StateCopy(out);
+        this.context = context;
     }
 
-    public StateCopy copy() {
-        return copy;
+    private Duration intervals(int count) {
+        return Durations.times(limits.retryAfter(), count);
     }
+
+    // --- the status
 
     /// The transfer in progress.
     public Optional<Status.Transfer> transfer() {
-        return current.map(transfer -> new Status.Transfer(transfer.donor, transfer.percent))
-                .or(() -> merging.map(donor -> new Status.Transfer(donor, 100)));
-    }
-
-    /// The state that [#received] has returned is merged or discarded.
-    public void done() {
-        merging = Optional.empty();
+        return Optional.ofNullable(current).filter(it -> it.step != Step.FOUND).map(Fetch::status);
     }
 
     /// Bytes of states that were received.
@@ -142,202 +111,448 @@ public final class StateFetcher {
         return whole;
     }
 
-    /// Whether the last state did not fit.
-    public boolean lacksMemory() {
-        return refusal.isPresent();
+    /// Number of attempts that have ended early.
+    public long failures() {
+        return failures;
     }
 
-    /// Whether a state is being fetched or merged.
+    /// The reason for the latest of them.
+    public Optional<String> failure() {
+        return failure;
+    }
+
+    /// Whether the last state did not fit into the memory.
+    public boolean lacksMemory() {
+        return refusal.isPresent() && lacksMemory;
+    }
+
+    /// Whether a state is being fetched or merged. An interrupted transfer does not count.
     public boolean isBusy() {
-        return current.isPresent() || merging.isPresent();
+        return current != null && !current.isInterrupted();
+    }
+
+    /// Whether the donor has lately sent chunks or said that it is working, or the state is being
+    /// loaded or merged.
+    public boolean isAdvancing() {
+        return now.isBefore(retriesUntil)
+                || current != null && isBusy() && (current.number != 0 || current.isResumable());
     }
 
     /// The peer that was asked for a state and has not sent any of it.
     public Optional<ReplicaId> waitsFor() {
-        return current.filter(transfer -> transfer.number == 0).map(transfer -> transfer.donor);
+        return Optional.ofNullable(current).filter(it -> it.number == 0).map(it -> it.donor);
     }
 
-    /// The progress in words, such as `43 % of b's state`, or the reason why the last state did not
-    /// fit.
+    /// The progress in words, such as `43 % of b's state (…)`, or the reason why the last state did
+    /// not fit.
     public Optional<String> progress() {
-        return current.isEmpty() ? refusal : percent();
-    }
-
-    private Optional<String> percent() {
-        return current.filter(transfer -> transfer.number != 0)
-                .map(transfer ->
-                        "%d %% of %s's state".formatted(transfer.percent, transfer.donor.name()));
-    }
-
-    /// Begins to fetch the state of `donor`, unless another transfer is in progress.
-    public void begin(ReplicaId donor, Instant now) {
-        if (!isBusy() && !now.isBefore(notBefore)) {
-            refusal = Optional.empty();
-            var transfer = new Transfer(donor, new StateChunks.Reader(known, layout), now);
-            current = Optional.of(transfer);
-            transit.measure(donor.name());
-            ask(transfer, now);
+        if (current == null) {
+            return refusal;
         }
+        return current.number == 0 && !current.isResumable()
+                ? Optional.empty()
+                : transfer()
+                        .map(it ->
+                                "%d %% of %s's state (%s)"
+                                        .formatted(it.percent(), it.peer().name(), it.text()));
+    }
+
+    // --- the beginning
+
+    /// Whether the last donor can send the updates of `origin` that `peer` has pruned: it keeps
+    /// more of its log than other members.
+    public boolean isKeptElsewhere(ReplicaId peer, ReplicaId origin, long taken) {
+        return now.isBefore(logKeptUntil)
+                && lastDonor
+                        .filter(donor -> !donor.equals(peer) && transit.isHeard(donor.name()))
+                        .filter(donor -> context.reportedBy(donor).get(origin) > taken)
+                        .isPresent();
+    }
+
+    /// Begins to fetch the state of `donor`, unless another transfer is worth continuing.
+    public void begin(ReplicaId donor) {
+        var earlier = current;
+        if (earlier != null && earlier.isInterrupted()) {
+            var isOther = !earlier.donor.equals(donor);
+            if (isOther && earlier.donor.name().equals(donor.name())) {
+                fail(earlier, "the donor was replaced");
+            } else if (earlier.step == Step.FOUND) {
+                earlier.step = Step.CHECKING;
+                open(earlier, true);
+            } else if (isOther && earlier.yields()) {
+                fail(earlier, "the donor is silent, and %s is reachable".formatted(donor));
+            }
+        }
+        if (current == null && !now.isBefore(notBefore)) {
+            refusal = Optional.empty();
+            transit.measure(donor.name());
+            ask(attempt(donor));
+        }
+    }
+
+    private Fetch attempt(ReplicaId donor) {
+        current = new Fetch(++attempts, donor, new TransferMeter(limits, now), now);
+        return current;
+    }
+
+    /// The disk has a transfer from before the start. It continues as soon as a state is needed.
+    public void found(Input.StateFound found) {
+        if (current == null) {
+            var fetch = attempt(found.donor());
+            fetch.step = Step.FOUND;
+            fetch.number = found.transfer();
+            fetch.announced = found.transfer();
+            fetch.clock = Optional.of(found.clock());
+            fetch.hasFile = true;
+            tick(now);
+        }
+    }
+
+    private void open(Fetch fetch, boolean resumes) {
+        fetch.hasFile = true;
+        var number = fetch.isResumable() ? fetch.number : 0;
+        context.emit(
+                new Action.OpenState(fetch.attempt, fetch.donor, number, resumes, memory, layout));
+    }
+
+    // --- messages
+
+    /// The attempt that expects chunks of this peer.
+    private Optional<Fetch> receiving(ReplicaId from) {
+        var fetch = current;
+        if (fetch == null
+                || fetch.step != Step.RECEIVING
+                || !fetch.donor.name().equals(from.name())) {
+            return Optional.empty();
+        }
+        if (!fetch.donor.equals(from)) {
+            // Requests go to a name. The donor's successor would answer them for ever.
+            fail(fetch, "the donor was replaced");
+            return Optional.empty();
+        }
+        return Optional.of(fetch);
     }
 
     /// The donor `from` gives no state, and has named another.
-    public void redirect(ReplicaId from, ReplicaId donor, Instant now) {
-        if (current.isPresent() && current.get().donor.equals(from)) {
-            current = Optional.empty();
-            begin(donor, now);
-        }
+    public void redirect(ReplicaId from, ReplicaId donor) {
+        receiving(from)
+                .ifPresent(fetch -> {
+                    fail(fetch, "the donor's data differs from that of most members");
+                    begin(donor);
+                });
     }
 
     /// Every chunk that the donor sent before its probe has arrived or is lost.
-    public void probed(ReplicaId from, Instant now) {
-        current.filter(transfer -> transfer.donor.equals(from))
-                .ifPresent(transfer -> ask(transfer, now));
+    public void probed(ReplicaId from) {
+        receiving(from).ifPresent(this::ask);
     }
 
-    /// No chunk is queued behind the updates of a new connection.
     public void disconnected(String peer) {
-        current.filter(transfer -> transfer.donor.name().equals(peer))
-                .ifPresent(transfer -> transfer.excuses = MOST_EXCUSES);
+        if (current != null && current.donor.name().equals(peer)) {
+            current.disconnected();
+        }
     }
 
-    private void ask(Transfer transfer, Instant now) {
-        transfer.askedAt = now;
-        transfer.asked = transfer.next;
-        out.send(
-                transfer.donor.name(), new PeerMessage.AskForState(transfer.number, transfer.next));
+    private void ask(Fetch fetch) {
+        if (!isLagging(fetch) || fetch.step != Step.RECEIVING) {
+            fetch.askedAt = now;
+            fetch.asked = fetch.next;
+            context.send(fetch.donor.name(), new PeerMessage.AskForState(fetch.number, fetch.next));
+        }
     }
 
-    /// Handles a chunk.
-    ///
-    /// @return the state, if this chunk completes it
-    public Optional<SavedState> received(ReplicaId from, PeerMessage.State state, Instant now) {
-        if (current.isEmpty() || !current.get().donor.name().equals(from.name())) {
-            return Optional.empty();
-        }
-        if (!current.get().donor.equals(from)) {
-            // Requests go to a name. The donor's successor would answer them for ever.
-            current = Optional.empty();
-            return Optional.empty();
-        }
-        var transfer = current.get();
-        if (transfer.number == 0) {
-            transfer.number = state.transfer();
-        }
-        if (transfer.number != state.transfer()
-                || state.index() < transfer.next
-                || state.index() >= transfer.next + 2 * Donor.WINDOW) {
-            return Optional.empty();
-        }
-        transfer.ahead.put(state.index(), state.chunk());
-        return take(transfer, now);
+    private static boolean isLagging(Fetch fetch) {
+        return fetch.next - fetch.stored >= LAGGING;
     }
 
-    private Optional<SavedState> take(Transfer transfer, Instant now) {
-        while (transfer.ahead.containsKey(transfer.next)) {
-            var chunk = transfer.ahead.pollFirstEntry().getValue();
-            bytes += chunk.bytes().length();
-            if (transfer.reader.accept(chunk, copy::add)
-                    instanceof Decoded.Malformed<Integer> malformed) {
-                out.hold(
-                        new Action.Note(
-                                "the state of %s makes no sense and is not taken: chunk %d, %s"
-                                        .formatted(transfer.donor, transfer.next, malformed)));
-                current = Optional.empty();
-                return Optional.empty();
+    private void askIfDue(Fetch fetch) {
+        if (fetch.next >= fetch.asked + Donor.WINDOW / 2
+                || !now.isBefore(fetch.askedAt.plus(limits.retryAfter()))) {
+            ask(fetch);
+        }
+    }
+
+    public void received(ReplicaId from, PeerMessage.OfTransfer message) {
+        var fetch = receiving(from).orElse(null);
+        if (fetch == null) {
+            return;
+        }
+        switch (message) {
+            case PeerMessage.StateComing(var number, var total) -> {
+                if (belongs(fetch, number)) {
+                    fetch.announced = number;
+                    fetch.meter.expect(total);
+                    answered(fetch);
+                }
             }
-            if (!fits(transfer.reader.weight())) {
-                var why =
-                        "it weighs more than memory.max and memory.reserve here (%d + %d bytes)"
-                                .formatted(memory.max(), memory.reserve());
-                giveUp(transfer, why, "raise memory.max", now);
-                return Optional.empty();
+            case PeerMessage.StateEnded(var number, var why) -> {
+                if (number == fetch.number || fetch.number == 0 && number == fetch.announced) {
+                    fail(fetch, "the donor reports: " + why);
+                }
             }
-            if (!fitsBesideData(transfer.reader.neededWeight())) {
-                giveUp(
-                        transfer,
-                        "the memory has no room for it beside the data of this node",
-                        "run minidote rebuild here, or add memory",
-                        now);
-                return Optional.empty();
+        }
+    }
+
+    /// Whether a message is part of an attempt. A donor that has missed a cancellation is told
+    /// again.
+    private boolean belongs(Fetch fetch, long number) {
+        if (number == cancelled && number != 0) {
+            context.send(fetch.donor.name(), PeerMessage.AskForState.cancel(number));
+            return false;
+        }
+        return number != 0 && (fetch.number == 0 || fetch.number == number);
+    }
+
+    private void answered(Fetch fetch) {
+        if (fetch.isInterrupted()) {
+            noteResumed(fetch);
+        }
+        fetch.answered();
+    }
+
+    public void received(ReplicaId from, PeerMessage.State state) {
+        var fetch = receiving(from).orElse(null);
+        if (fetch == null || !belongs(fetch, state.transfer())) {
+            return;
+        }
+        if (fetch.number == 0) {
+            fetch.number = state.transfer();
+            note("fetching the state of " + from);
+            open(fetch, false);
+        }
+        if (state.index() < fetch.next
+                || state.index() >= fetch.next + 2 * Donor.WINDOW
+                || state.index() >= fetch.stored + MOST_UNSTORED) {
+            return;
+        }
+        fetch.ahead.put(state.index(), state.chunk());
+        while (fetch.ahead.containsKey(fetch.next)) {
+            var chunk = fetch.ahead.pollFirstEntry().getValue();
+            fetch.unitBytes =
+                    chunk.end() == StateChunk.End.NOTHING
+                            ? fetch.unitBytes + chunk.bytes().length()
+                            : 0;
+            if (!memory.fits(fetch.unitBytes) && fetch.unitBytes > context.weight()) {
+                failed(
+                        new Input.FetchFailed(
+                                fetch.attempt,
+                                Input.FetchFailed.Cause.MEMORY,
+                                StateLoader.tooHeavy(memory)));
+                return;
             }
-            transfer.next++;
-            transfer.percent = chunk.percent();
-            transfer.progressed = now;
-            transfer.attempts = 0;
-            transfer.silences = 0;
-            transfer.excuses = 0;
-            transit.arrived(transfer.donor.name());
+            take(fetch, chunk);
             if (chunk.last()) {
-                whole++;
-                merging = Optional.of(transfer.donor);
-                current = Optional.empty();
-                ask(
-                        transfer,
-                        now); // acknowledges the last chunk, so that the donor ends the transfer
-                return Optional.of(transfer.reader.finish());
+                arrived(fetch);
+                return;
             }
         }
-        if (transfer.next >= transfer.asked + Donor.WINDOW / 2
-                || !now.isBefore(transfer.askedAt.plus(retryAfter))) {
-            ask(transfer, now);
+        askIfDue(fetch);
+    }
+
+    private void take(Fetch fetch, StateChunk chunk) {
+        if (fetch.next++ == 0) {
+            fetch.clock = StateLoader.header(chunk.bytes()).map(header -> header.view().clock());
         }
-        return Optional.empty();
+        answered(fetch);
+        bytes += chunk.bytes().length();
+        fetch.meter.advanceTo(fetch.meter.bytes() + chunk.bytes().length());
+        if (!fetch.isResumable() && chunk.percent() > 0) {
+            fetch.meter.expect(100 * fetch.meter.bytes() / chunk.percent());
+        }
+        fetch.waitsSince = now;
+        fetch.repetitions = 0;
+        transit.arrived(fetch.donor.name());
+        context.emit(new Action.StoreState(chunk));
     }
 
-    /// Whether a state of this weight may be held beside the data. One that weighs no more than the
-    /// data always may: a replica at its limit must be able to catch up.
-    private boolean fits(long weight) {
-        return memory.fits(weight) || weight <= weightHere.getAsLong();
+    private void arrived(Fetch fetch) {
+        fetch.step = Step.LOADING;
+        fetch.meter.expect(fetch.meter.bytes());
+        note("fetched the state of %s: %s".formatted(fetch.donor, fetch.meter.summary(now)));
+        if (!fetch.isResumable()) {
+            ask(fetch); // such a donor holds a view until the last chunk is acknowledged
+        }
     }
 
-    private boolean fitsBesideData(long weight) {
-        var here = weightHere.getAsLong();
-        return here == 0 || layout.fits().test(here + weight);
+    // --- the file
+
+    public void stored(Input.StateStored stored) {
+        var fetch = current;
+        if (fetch == null || fetch.attempt != stored.attempt()) {
+            return;
+        }
+        fetch.stored = stored.chunks();
+        if (fetch.step == Step.CHECKING) {
+            fetch.step = Step.RECEIVING;
+            fetch.next = stored.chunks();
+            fetch.waitsSince = now;
+            fetch.meter.resumeAt(stored.bytes());
+            noteResumed(fetch);
+            if (stored.isComplete()) {
+                arrived(fetch);
+            }
+        }
+        if (fetch.step == Step.RECEIVING) {
+            askIfDue(fetch);
+        } else if (stored.isComplete() && fetch.isResumable()) {
+            ask(fetch); // the donor may delete its file
+        }
     }
 
-    private void giveUp(Transfer transfer, String reason, String remedy, Instant now) {
-        var why = "the state of %s does not fit: %s".formatted(transfer.donor, reason);
-        out.hold(new Action.Note(why + "; " + remedy));
-        refusal = Optional.of(why);
-        current = Optional.empty();
-        notBefore = now.plus(Durations.times(retryAfter, PATIENCE));
+    /// The state has been read. Its merge must end by [#done] or [#refuse].
+    ///
+    /// @return its donor; empty if the attempt has ended meanwhile
+    public Optional<ReplicaId> loaded(Input.StateLoaded loaded) {
+        var fetch = current;
+        if (fetch == null || fetch.attempt != loaded.attempt()) {
+            return Optional.empty();
+        }
+        fetch.step = Step.MERGING;
+        whole++;
+        tolerance = FIRST_TOLERANCE;
+        lastDonor = Optional.of(fetch.donor).filter(_ -> fetch.isResumable());
+        logKeptUntil = now.plus(intervals(TransferMeter.KEPT));
+        return Optional.of(fetch.donor);
+    }
+
+    public void failed(Input.FetchFailed failed) {
+        if (current != null && current.attempt == failed.attempt()) {
+            switch (failed.cause()) {
+                case DAMAGE -> fail(current, failed.why());
+                case MEMORY -> refuse(failed.why(), "raise memory.max");
+                case DISK_FULL -> {
+                    refuse(failed.why(), "give the disk more room");
+                    lacksMemory = false;
+                }
+            }
+        }
+    }
+
+    /// Makes the file, unless it was dropped, the snapshot of the [Action.Adopt] that follows.
+    public void keepFile() {
+        releaseFile(new Action.KeepState());
+    }
+
+    /// Frees the room of the file, for the snapshot of a merge.
+    public void dropFile() {
+        releaseFile(new Action.DropState());
+    }
+
+    private void releaseFile(Action action) {
+        if (current != null && current.hasFile) {
+            current.hasFile = false;
+            context.emit(action);
+        }
+    }
+
+    // --- the end
+
+    /// The state is merged or discarded.
+    public void done() {
+        dropFile();
+        current = null;
+        retriesUntil = now;
+    }
+
+    /// Ends the attempt because the state does not fit, and postpones the next one.
+    public void refuse(String reason, String remedy) {
+        if (current != null) {
+            var why = "the state of %s does not fit: %s".formatted(current.donor, reason);
+            end(current, why + "; " + remedy);
+            refusal = Optional.of(why);
+            lacksMemory = true;
+            notBefore = now.plus(intervals(PATIENCE));
+        }
+    }
+
+    private void fail(Fetch fetch, String reason) {
+        var until =
+                fetch.number != 0 && !fetch.isInterrupted()
+                        ? now.plus(intervals(Fetch.MOST_REQUESTS))
+                        : retriesUntil;
+        end(
+                fetch,
+                "the transfer from %s has ended at %s: %s"
+                        .formatted(fetch.donor, Status.Transfer.size(fetch.meter.bytes()), reason));
+        retriesUntil = until;
+    }
+
+    private void end(Fetch fetch, String why) {
+        if (fetch.number != 0 || !failure.equals(Optional.of(why))) {
+            note(why);
+        }
+        failures++;
+        failure = Optional.of(why);
+        cancel(fetch);
+    }
+
+    private void cancel(Fetch fetch) {
+        if (fetch.isResumable()) {
+            cancelled = fetch.announced;
+            context.send(fetch.donor.name(), PeerMessage.AskForState.cancel(cancelled));
+        }
+        done();
     }
 
     public void tick(Instant now) {
-        if (current.isEmpty()) {
-            copy.drop();
+        this.now = now;
+        var fetch = current;
+        if (fetch == null) {
             return;
         }
-        var transfer = current.get();
-        var donor = transfer.donor.name();
-        if (now.isBefore(transfer.progressed.plus(transit.patience(donor)))) {
-            return;
-        }
-        transfer.progressed = now;
-        if (!transit.isArrivingInPieces(donor)) {
-            countAttempt(transfer);
-        }
-        if (transfer.attempts + transfer.silences >= MOST_ATTEMPTS) {
-            current = Optional.empty();
+        if (fetch.isInterrupted() && fetch.clock.filter(context.delivered()::covers).isPresent()) {
+            note("the state of %s is no longer needed".formatted(fetch.donor));
+            done();
+        } else if (fetch.step == Step.FOUND) {
+            if (now.isAfter(fetch.waitsSince.plus(intervals(TransferMeter.KEPT)))) {
+                done();
+            }
         } else {
-            ask(transfer, now);
+            if (fetch.meter.tick(now)) {
+                note("fetching the state of %s: %s".formatted(fetch.donor, fetch.status().text()));
+            }
+            if (fetch.step == Step.RECEIVING
+                    && !isLagging(fetch)
+                    && !now.isBefore(fetch.waitsSince.plus(transit.patience(fetch.donor.name())))) {
+                repeat(fetch);
+            }
         }
     }
 
-    /// A transfer that has begun survives a short outage: the donor keeps it for a while.
-    private void countAttempt(Transfer transfer) {
-        var donor = transfer.donor.name();
-        var hasBegun = transfer.number != 0;
-        if (hasBegun && !transit.isHeard(donor)) {
-            transfer.silences++;
-        } else if (hasBegun && transit.isArriving(donor) && transfer.excuses < MOST_EXCUSES) {
-            transfer.excuses++;
-        } else if (++transfer.attempts == ATTEMPTS_OF_ONE) {
-            transfer.number = 0;
-            transfer.next = 0;
-            transfer.ahead.clear();
-            transfer.reader = new StateChunks.Reader(known, layout);
-            transfer.percent = 0;
+    private void repeat(Fetch fetch) {
+        fetch.waitsSince = now;
+        fetch.countRepetition(transit);
+        if (fetch.isInterrupted() && context.isForgotten(fetch.donor)) {
+            fail(fetch, "the donor is no longer a member");
+        } else if (fetch.repetitions >= TransferMeter.KEPT) {
+            fail(fetch, "%d requests have brought no chunk".formatted(fetch.repetitions));
+        } else if (fetch.ignored >= mostIgnored(fetch)) {
+            if (fetch.number != 0 && !fetch.isResumable()) {
+                tolerance = Math.min(2 * tolerance, TransferMeter.KEPT);
+            }
+            fail(fetch, "the donor has not answered %d requests".formatted(fetch.ignored));
+        } else {
+            ask(fetch);
         }
+    }
+
+    private int mostIgnored(Fetch fetch) {
+        if (fetch.number == 0) {
+            return Fetch.MOST_REQUESTS;
+        }
+        if (!fetch.isResumable()) {
+            return tolerance;
+        }
+        return fetch.meter.isCheapToRepeat() ? 2 * Fetch.MOST_REQUESTS : TransferMeter.OUTAGE;
+    }
+
+    private void noteResumed(Fetch fetch) {
+        note(
+                "the transfer from %s continues at %s"
+                        .formatted(fetch.donor, Status.Transfer.size(fetch.meter.bytes())));
+    }
+
+    private void note(String text) {
+        context.emit(new Action.Note(text));
     }
 }

@@ -1,5 +1,6 @@
 /// Moves a whole state to a replica whose peers no longer have the log it lacks.
 ///
-/// The [io.minidote.transfer.Donor] sends chunks of a saved state on request, and the
-/// [io.minidote.transfer.StateFetcher] fetches them and puts them together.
+/// The [io.minidote.transfer.Donor] sends a snapshot in chunks, and the
+/// [io.minidote.transfer.StateFetcher] requests and stores them. The
+/// [io.minidote.transfer.StateLoader] decodes them.
 package io.minidote.transfer;

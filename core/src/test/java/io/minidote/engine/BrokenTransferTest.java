@@ -9,7 +9,6 @@ import io.minidote.broadcast.StateChunk;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.PeerCodec;
-import io.minidote.codec.StateChunks;
 import io.minidote.engine.Cluster.Message;
 import io.minidote.replica.Action;
 import io.minidote.replica.Response;
@@ -86,7 +85,7 @@ class BrokenTransferTest extends TransferScenario {
         var a = cluster.machine("a");
         var view = a.view;
         var lie = new SavedState(1, view, Collections.emptyNavigableMap(), HybridTime.ZERO);
-        var chunks = new StateChunks(lie, 1 << 20).read(0, 16);
+        var chunks = StatesInMemory.pieces(lie, 1 << 20);
         cluster.fate =
                 message -> {
                     if (!(message.content() instanceof PeerMessage.State state)) {
@@ -238,7 +237,7 @@ class BrokenTransferTest extends TransferScenario {
     }
 
     @Test
-    void anAskerThatWasRestartedMidwayHasNothingOfIt() {
+    void aReceiverThatWasRestartedMidwayShowsNothingOfTheState() {
         var cluster = behind();
         var b = cluster.machine("b");
         var before = b.view;

@@ -7,11 +7,11 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.StateChunk;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.PeerCodec;
 import io.minidote.codec.SavedCodec;
-import io.minidote.codec.StateChunks;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.membership.Release;
@@ -84,7 +84,13 @@ final class Cluster {
         View view = View.EMPTY;
         SavedState saved = SavedState.nothing(layout);
         final Map<ReplicaId, Long> wholeFrom = new TreeMap<>();
-        final Map<Long, StateChunks> transfers = new TreeMap<>();
+        final StatesInMemory transfers =
+                new StatesInMemory(() -> chunkBytes, () -> view, this::tell);
+
+        /// Keeps the results of transfers' files in [#heldResults].
+        boolean holdFiles;
+
+        final List<Input> heldResults = new ArrayList<>();
 
         /// How many appends there were before the first frame of `log`.
         long logFrom;
@@ -142,7 +148,7 @@ final class Cluster {
         }
 
         void restart() {
-            transfers.clear();
+
             while (appended() > synced) {
                 log.removeLast();
             }
@@ -150,6 +156,9 @@ final class Cluster {
         }
 
         void restartAs(ReplicaId id) {
+            if (!id.equals(this.id)) {
+                transfers.drop();
+            }
             this.id = id;
             var reader = new SavedCodec.Reader(layout);
             SavedCodec.write(saved)
@@ -167,7 +176,7 @@ final class Cluster {
             renew = false;
             synced = appended();
             told = synced;
-            step();
+            step(transfers.restart().stream().toArray(Input[]::new));
         }
 
         void step(Input... inputs) {
@@ -226,17 +235,17 @@ final class Cluster {
                                                     fetch,
                                                     read(fetch),
                                                     wholeFrom.getOrDefault(fetch.origin(), 1L))));
-                    case Action.ReadState read -> fetched.add(() -> read(read));
+                    case Action.OfTransfer work -> transfers.perform(work);
                     case Action.Draft(var slice, _) ->
                             fetched.add(() -> {
                                 betweenSlices.run();
                                 step(new Input.Drafted(slice));
                             });
-                    case Action.DropDraft(), Action.DraftCopy _ -> {}
+                    case Action.DropDraft(), Action.KeepLog _ -> {}
                     case Action.ToGroup _, Action.OfFailover _ -> {}
                     case Action.Hash(var job) ->
                             fetched.add(() -> step(new Input.Hashed(job.run())));
-                    case Action.EndState(var transfer) -> transfers.remove(transfer);
+                    case Action.KeepState() -> transfers.drop();
                     case Action.Adopt(var adopted) -> adopt(adopted);
                     case Action.Save(var save) -> saved = save;
                     case Action.Note(var text) -> notes.add(text);
@@ -246,11 +255,17 @@ final class Cluster {
             }
         }
 
-        private void read(Action.ReadState read) {
-            var chunks =
-                    transfers.computeIfAbsent(
-                            read.transfer(), _ -> new StateChunks(read.saved(), chunkBytes));
-            step(new Input.StateRead(read.transfer(), chunks.read(read.from(), read.count())));
+        private void tell(Input result) {
+            var life = lives;
+            if (holdFiles) {
+                heldResults.add(result);
+                return;
+            }
+            fetched.add(() -> {
+                if (life == lives) {
+                    step(result);
+                }
+            });
         }
 
         private void adopt(SavedState adopted) {
@@ -363,7 +378,7 @@ final class Cluster {
     final List<String> malformed = new ArrayList<>();
 
     /// No chunk of a state transfer is longer.
-    int chunkBytes = StateChunks.USUAL_BYTES;
+    int chunkBytes = StateChunk.USUAL_BYTES;
 
     /// Runs before a merge continues.
     Runnable betweenSlices = () -> {};

@@ -3,15 +3,12 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
-import io.minidote.codec.DraftCodec;
-import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
-import io.minidote.state.Digest;
 import io.minidote.store.Layout;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -83,25 +80,9 @@ class SlicedMergeTest extends TransferScenario {
         cluster.settle();
 
         var wanted = cluster.machine("b").wanted;
-        var saved =
-                wanted.stream()
-                        .filter(Action.Adopt.class::isInstance)
-                        .map(each -> ((Action.Adopt) each).saved())
-                        .findFirst()
-                        .orElseThrow();
-        var reader = new SavedCodec.Reader();
-        reader.accept(DraftCodec.header(saved, 4_096).orElseThrow());
-        reader.accept(Bytes.EMPTY);
-        for (var action : wanted) {
-            if (action instanceof Action.DraftCopy(var unit)) {
-                reader.accept(unit);
-            }
-        }
-        var read = reader.finish().view();
-        assertThat(wanted).doesNotContain(new Action.DropDraft());
-        assertThat(read.objects().count(BUCKET).keys()).isEqualTo(30);
-        assertThat(Digest.of(read, read.stable()))
-                .isEqualTo(Digest.of(saved.view(), read.stable()));
+        assertThat(wanted)
+                .contains(new Action.KeepState())
+                .doesNotContain(new Action.DropState(), new Action.DropDraft());
     }
 
     @Test

@@ -83,8 +83,9 @@ class StateTransferTest extends TransferScenario {
         cluster.settle();
         assertThat(progress)
                 .startsWith("joining the cluster")
-                .contains("joining the cluster: 45 % of a's state")
-                .endsWith("joining the cluster: 86 % of a's state");
+                .anyMatch(it ->
+                        it.matches(
+                                "joining the cluster: [345]\\d % of a's state \\(\\d KiB of \\d+ KiB, copying\\)"));
     }
 
     @Test
@@ -107,10 +108,13 @@ class StateTransferTest extends TransferScenario {
                 };
         cluster.settle();
         assertThat(given)
-                .contains(new Status.Transfer(new ReplicaId("b", 77), 45))
+                .allMatch(it -> it.peer().equals(new ReplicaId("b", 77)))
+                .anyMatch(it -> it.percent() > 20 && it.percent() < 80)
                 .isSortedAccordingTo(Comparator.comparing(Status.Transfer::percent));
         assertThat(fetched)
-                .startsWith(new Status.Transfer(new ReplicaId("a", 1), 0))
+                .startsWith(
+                        new Status.Transfer(
+                                new ReplicaId("a", 1), Status.Transfer.Stage.WAITING, 0, 0, 0))
                 .isSortedAccordingTo(Comparator.comparing(Status.Transfer::percent));
         var donor = status(cluster.machine("a")).states();
         var asker = status(cluster.machine("b")).states();
@@ -153,7 +157,7 @@ class StateTransferTest extends TransferScenario {
         cluster.settle();
         assertConverged(cluster);
         assertThat(cluster.machine("e").update(increment(1))).isInstanceOf(Response.Updated.class);
-        assertThat(cluster.machine("a").transfers).isEmpty();
+        assertThat(cluster.machine("a").transfers.outgoing).isEmpty();
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SavedCodec;
+import io.minidote.replica.Action;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.storage.DiskFull;
@@ -62,11 +63,7 @@ public final class Archive {
     /// The room for clocks and members in the snapshot of a merge.
     private static final int DRAFT_HEADER = 64 << 10;
 
-    /// The bytes of a peer's state that may wait for the disk, and those that do.
-    private static final long MOST_UNWRITTEN = 8 << 20;
-
-    private final AtomicLong unwritten = new AtomicLong();
-
+    private volatile Action.KeepLog keptLog = Action.KeepLog.NOTHING;
     private volatile boolean capturing;
 
     /// Whether the disk has no room for more segments, so that a snapshot is due.
@@ -172,6 +169,7 @@ public final class Archive {
         bytesAtSnapshot = appended - incarnation.replayedBytes();
         changes = incarnation.replayedChanges();
         countSnapshots(incarnation);
+        keptLog = Action.KeepLog.NOTHING;
         warnOfSmallDisk(incarnation.log());
     }
 
@@ -342,18 +340,9 @@ public final class Archive {
                 });
     }
 
-    /// Writes a unit of a peer's state in the background. Waits if the disk lags behind the peer.
-    void draftCopy(Incarnation incarnation, Bytes unit) {
-        var open = openDraft(incarnation);
-        if (unwritten.getAndAdd(unit.length()) > MOST_UNWRITTEN) {
-            saver.join();
-        }
-        later(
-                incarnation,
-                () -> {
-                    open.copy(unit);
-                    unwritten.addAndGet(-unit.length());
-                });
+    /// Takes a received state as the snapshot of the next [#adopt].
+    void keep(SnapshotDraft received) {
+        draft = received;
     }
 
     private SnapshotDraft openDraft(Incarnation incarnation) {
@@ -522,6 +511,10 @@ public final class Archive {
 
     // --- pruning
 
+    void keep(Action.KeepLog log) {
+        keptLog = log;
+    }
+
     /// Deletes unneeded snapshots, and the part of the log that all members have, or that has
     /// exceeded its limits.
     void prune(Incarnation incarnation, VectorClock stable) {
@@ -536,7 +529,7 @@ public final class Archive {
                             .prune(retention, incarnation.log()::bytesFrom, Instant.now());
             countSnapshots(incarnation);
             var atMost = incarnation.log().affordable(reserve);
-            var pruned = incarnation.log().prune(retention, from, stable, atMost);
+            var pruned = incarnation.log().prune(retention.during(keptLog), from, stable, atMost);
             heldBack = pruned.heldBack();
             if (pruned.segments() > 0) {
                 LOG.info("pruned {} segments of the log", pruned.segments());

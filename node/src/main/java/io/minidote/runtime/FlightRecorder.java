@@ -101,8 +101,7 @@ final class FlightRecorder {
             case Input.Fetched(var fetch, var frames, var wholeFrom) ->
                     Entry.of(
                             "fetched", frames.size(), "frames for", fetch, "whole from", wholeFrom);
-            case Input.StateRead(var transfer, var chunks) ->
-                    Entry.of("read", chunks.size(), "chunks for transfer", transfer);
+            case Input.OfTransfer other -> Entry.of("transfer", other.getClass().getSimpleName());
             case Input.Strong _ -> Entry.of("strong");
             case Input.OfGroup _ -> Entry.of("group");
             case Input.Drafted _ -> Entry.of("drafted");

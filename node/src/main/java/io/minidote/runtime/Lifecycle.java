@@ -5,6 +5,7 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.link.Link;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.storage.StateFiles;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -31,6 +32,8 @@ final class Lifecycle {
 
     /// Of the current incarnation.
     GroupHost strong;
+
+    StateFiles transfers;
 
     private volatile Incarnation incarnation;
     private volatile Optional<Throwable> failure = Optional.empty();
@@ -61,6 +64,7 @@ final class Lifecycle {
                         options, clock, archive, gateway, () -> incarnation, this::failUnlessOver);
         reader = new TransferReader(options, mailbox, this::failUnlessOver);
         strong = new GroupHost(this);
+        transfers = TransferThreads.files(this);
     }
 
     // --- asked by any thread
@@ -110,7 +114,7 @@ final class Lifecycle {
         answerAll(answer);
         over = incarnation.number();
         archive.giveUp();
-        reader.endStates();
+        transfers.close();
         strong.group().close();
         incarnation.log().close();
     }
@@ -119,6 +123,7 @@ final class Lifecycle {
     void recover() throws IOException {
         incarnation = Incarnation.recover(incarnation.number() + 1, storage, options, LOG::info);
         strong = new GroupHost(this);
+        transfers = TransferThreads.files(this);
     }
 
     /// Begins a clean stop: answers all waiting callers, and leaves the peers.
@@ -187,6 +192,7 @@ final class Lifecycle {
         failover.end();
         writer.close();
         reader.close();
+        quietly(transfers::close);
         archive.close();
     }
 

@@ -23,8 +23,7 @@ final class MemoryReporter {
         // New transactions may follow each other for ever, and removals must get their turn.
         hasReader =
                 status.openTransactions() > 0 && !node.options.memory().isOverdue(System.nanoTime())
-                        || !status.states().giving().isEmpty()
-                        || status.states().fetching().isPresent();
+                        || status.states().isActive();
     }
 
     void afterTurn(long now) {

@@ -1,19 +1,15 @@
 package io.minidote.runtime;
 
 import io.minidote.broadcast.AntiEntropy;
-import io.minidote.codec.StateChunks;
 import io.minidote.comparison.HashJob;
-import io.minidote.replica.Action;
 import io.minidote.replica.Input;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.BiConsumer;
 
-/// Reads frames of the log, chunks of a state and checksums for peers, on threads of its own, and
-/// puts them into the mailbox.
+/// Reads frames of the log and checksums for peers, on threads of its own, and puts them into the
+/// mailbox.
 final class TransferReader {
 
     private static final int READERS = 2;
@@ -21,9 +17,6 @@ final class TransferReader {
     private final Mailbox mailbox;
     private final BiConsumer<Incarnation, Throwable> failed;
     private final ExecutorService reading;
-
-    /// The states that are being sent.
-    private final Map<Long, StateChunks> transfers = new HashMap<>(); // never iterated
 
     /// @param failed receives errors that stop the node, with the incarnation in which they
     ///   occurred
@@ -51,18 +44,6 @@ final class TransferReader {
         read(incarnation, () -> new Input.Hashed(job.run()));
     }
 
-    /// Reads chunks of a transfer. There is one request per transfer at a time, so one thread at a
-    /// time uses its chunks.
-    void readState(Incarnation incarnation, Action.ReadState read) {
-        var chunks =
-                transfers.computeIfAbsent(
-                        read.transfer(),
-                        _ -> new StateChunks(read.saved(), StateChunks.USUAL_BYTES));
-        read(
-                incarnation,
-                () -> new Input.StateRead(read.transfer(), chunks.read(read.from(), read.count())));
-    }
-
     private void read(Incarnation incarnation, Callable<Input> work) {
         reading.execute(() -> {
             try {
@@ -71,15 +52,6 @@ final class TransferReader {
                 failed.accept(incarnation, broken);
             }
         });
-    }
-
-    void endState(long transfer) {
-        transfers.remove(transfer);
-    }
-
-    /// Ends all transfers of states, together with the incarnation that they belong to.
-    void endStates() {
-        transfers.clear();
     }
 
     /// Accepts no more requests. A read in progress is not interrupted.

@@ -111,6 +111,7 @@ final class Turns {
         inputs.add(new Input.RequireCopies(node.options.copies()));
         inputs.add(new Input.Ban(node.options.bans()));
         inputs.add(new Input.Expelled(toldExpelled));
+        node.transfers.find().ifPresent(inputs::add);
         inputs.addAll(holds.values());
         node.gateway.evaluation.ifPresent(inputs::add);
         if (node.link.isPresent()) {
@@ -304,8 +305,9 @@ final class Turns {
             case Action.Notify(var notices) -> notices.forEach(node.gateway::noticed);
             case Action.Fetch(var fetch) -> node.reader.fetch(node.incarnation(), fetch);
             case Action.Hash(var job) -> node.reader.hash(node.incarnation(), job);
-            case Action.ReadState read -> node.reader.readState(node.incarnation(), read);
-            case Action.EndState(var transfer) -> node.reader.endState(transfer);
+            case Action.OfTransfer work -> node.transfers.perform(work);
+            case Action.KeepState() -> node.archive.keep(node.transfers.keep());
+            case Action.KeepLog log -> node.archive.keep(log);
             case Action.Save(var saved) ->
                     node.archive.save(node.incarnation(), saved, node.writer.appendedBytes());
             case Action.Draft(var slice, var objects) ->
@@ -316,7 +318,6 @@ final class Turns {
                 node.failover.perform(decision);
                 openIfReadable();
             }
-            case Action.DraftCopy(var unit) -> node.archive.draftCopy(node.incarnation(), unit);
             case Action.DropDraft() -> node.archive.dropDraft();
             case Action.Note(var text) -> LOG.info(text);
             case Action.Renew(var why) -> renewing = Optional.of(why);

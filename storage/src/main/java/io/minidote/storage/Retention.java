@@ -1,6 +1,7 @@
 package io.minidote.storage;
 
 import io.minidote.clock.VectorClock;
+import io.minidote.replica.Action;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,7 +19,17 @@ import java.util.List;
 /// @param time maximum time for which frames are kept for them, `log.retention.time`
 /// @param historyBytes size of the log that is kept as history, `log.history.bytes`
 /// @param historyTime time for which frames are kept as history, `log.history.time`
-public record Retention(long bytes, Duration time, long historyBytes, Duration historyTime) {
+/// @param transfers the frames that are kept beyond `bytes` and `time` for receivers of a state
+public record Retention(
+        long bytes,
+        Duration time,
+        long historyBytes,
+        Duration historyTime,
+        Action.KeepLog transfers) {
+
+    public Retention(long bytes, Duration time, long historyBytes, Duration historyTime) {
+        this(bytes, time, historyBytes, historyTime, Action.KeepLog.NOTHING);
+    }
 
     /// Minimum number of snapshots, so that a start survives a damaged one.
     private static final int NEWEST = 2;
@@ -62,10 +73,7 @@ public record Retention(long bytes, Duration time, long historyBytes, Duration h
                 break;
             }
             var lacking =
-                    !stable.covers(stretch.clock)
-                            && fits
-                            && left <= bytes
-                            && !stretch.ended.isBefore(now.minus(time));
+                    !stable.covers(stretch.clock) && fits && isKeptForMembers(stretch, left, now);
             if (lacking || heldBack > 0) {
                 heldBack += stretch.bytes;
             } else {
@@ -76,6 +84,12 @@ public record Retention(long bytes, Duration time, long historyBytes, Duration h
         return new Verdict(expendable, heldBack);
     }
 
+    private boolean isKeptForMembers(Stretch stretch, long left, Instant now) {
+        return stretch.end > transfers.from()
+                ? left - transfers.bytes() <= bytes
+                : left <= bytes && !stretch.ended.isBefore(now.minus(time));
+    }
+
     private boolean isHistory(Stretch stretch, long left, Instant now) {
         return left - stretch.bytes < historyBytes
                 || !historyTime.isZero() && stretch.ended.isAfter(now.minus(historyTime));
@@ -83,7 +97,12 @@ public record Retention(long bytes, Duration time, long historyBytes, Duration h
 
     /// The same rules without history.
     public Retention withoutHistory() {
-        return new Retention(bytes, time, 0, Duration.ZERO);
+        return new Retention(bytes, time, 0, Duration.ZERO, transfers);
+    }
+
+    /// The same rules during these transfers.
+    public Retention during(Action.KeepLog kept) {
+        return new Retention(bytes, time, historyBytes, historyTime, kept);
     }
 
     /// A snapshot with which a view of an earlier moment can begin.

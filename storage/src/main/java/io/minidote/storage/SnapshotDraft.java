@@ -15,16 +15,28 @@ public final class SnapshotDraft {
     private static final String NAME = "snapshot-merged" + Snapshots.TEMPORARY;
 
     private final Disk disk;
+    private final String name;
     private final int headerBytes;
     private @Nullable DiskFile file;
     private SnapshotFormat.@Nullable Writer writer;
     private boolean isDropped;
-    private boolean isCopy;
 
     /// @param headerBytes the room for clocks and members
     public SnapshotDraft(Snapshots snapshots, int headerBytes) {
         disk = snapshots.disk();
+        name = NAME;
         this.headerBytes = headerBytes;
+    }
+
+    /// A received state, which only lacks the header of this replica. That and an empty chunk
+    /// replace its first two chunks.
+    ///
+    /// @param headerBytes the length of those two chunks
+    SnapshotDraft(Disk disk, String name, DiskFile received, int headerBytes) {
+        this.disk = disk;
+        this.name = name;
+        this.headerBytes = headerBytes;
+        file = received;
     }
 
     /// Writes objects, which replace earlier ones. Drops the draft if the disk is full.
@@ -32,16 +44,6 @@ public final class SnapshotDraft {
         if (!objects.isEmpty()) {
             write(open -> open.write(() -> DraftCodec.objects(objects, open::writeEarly)));
         }
-    }
-
-    /// Writes the next chunk of a whole saved state, from its second one on. Such a draft gets no
-    /// other objects.
-    public void copy(Bytes chunk) throws IOException {
-        if (!isCopy) {
-            isCopy = true;
-            write(open -> open.write(Bytes.EMPTY));
-        }
-        write(open -> open.write(chunk));
     }
 
     private interface Content {
@@ -55,7 +57,7 @@ public final class SnapshotDraft {
         isDropped = true; // after any failure the file may lack objects
         try {
             if (writer == null) {
-                file = disk.create(NAME, 0);
+                file = disk.create(name, 0);
                 writer = new SnapshotFormat.Writer(file, 0);
                 writer.write(Bytes.owning(new byte[headerBytes]));
             }
@@ -72,23 +74,28 @@ public final class SnapshotDraft {
     /// @return false if it has no objects, or there was no room; then it is dropped
     public boolean complete(SavedState saved) throws IOException {
         var header = DraftCodec.header(saved, headerBytes);
-        if (isDropped || file == null || writer == null || header.isEmpty()) {
+        if (isDropped || file == null || header.isEmpty()) {
             drop();
             return false;
         }
         try {
-            for (var chunk : isCopy ? List.<Bytes>of() : DraftCodec.end(saved)) {
-                writer.write(chunk);
+            var beginning = new SnapshotFormat.Writer(file, saved.appends());
+            beginning.write(header.get());
+            if (writer == null) {
+                beginning.write(Bytes.EMPTY);
+            } else {
+                for (var chunk : DraftCodec.end(saved)) {
+                    writer.write(chunk);
+                }
+                writer.finish();
             }
-            writer.finish();
-            new SnapshotFormat.Writer(file, saved.appends()).write(header.get());
             file.sync();
         } catch (DiskFull _) {
             drop();
             return false;
         }
         close();
-        disk.rename(NAME, SnapshotFormat.fileName(saved.appends()));
+        disk.rename(name, SnapshotFormat.fileName(saved.appends()));
         disk.sync();
         return true;
     }
@@ -96,8 +103,8 @@ public final class SnapshotDraft {
     /// Deletes the file, and ignores further objects.
     public void drop() throws IOException {
         close();
-        if (disk.list().contains(NAME)) {
-            disk.delete(NAME);
+        if (disk.list().contains(name)) {
+            disk.delete(name);
         }
     }
 

@@ -6,6 +6,7 @@ import io.minidote.base.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -17,9 +18,9 @@ final class SnapshotFormat {
     static final int VERSION = 1;
 
     private static final Bytes MAGIC = Bytes.of("MDOTSNAP");
-    private static final int HEADER = 24;
+    static final int HEADER = 24;
     private static final int CHUNK_HEADER = 16;
-    private static final int FOOTER = 32;
+    static final int FOOTER = 32;
 
     /// A chunk up to this length is joined with its header, which saves a write.
     private static final int LONGEST_COPIED = 64 << 10;
@@ -52,7 +53,7 @@ final class SnapshotFormat {
         return (int) crc.getValue();
     }
 
-    private static CRC32C beginChecksum(long number) {
+    static CRC32C beginChecksum(long number) {
         var crc = new CRC32C();
         for (var shift = 56; shift >= 0; shift -= 8) {
             crc.update((int) (number >>> shift));
@@ -62,6 +63,41 @@ final class SnapshotFormat {
 
     private static int checksum(ByteWriter writer) {
         return Checksums.of(writer.toArray(), 0, writer.length());
+    }
+
+    /// The place of a chunk's content in its file.
+    record Extent(long start, int length, int checksum) {
+        long end() {
+            return start + length;
+        }
+    }
+
+    /// The chunk at a position, if its header is undamaged and it ends within `size`.
+    static Optional<Extent> extentAt(DiskFile file, long position, long size) throws IOException {
+        return checked(file, position, CHUNK_HEADER, CHUNK)
+                .map(header ->
+                        new Extent(position + CHUNK_HEADER, header.readInt(), header.readInt()))
+                .filter(chunk -> chunk.length() >= 0 && chunk.end() <= size);
+    }
+
+    /// Whether an undamaged footer is at a position.
+    static boolean endsAt(DiskFile file, long position) throws IOException {
+        return checked(file, position, FOOTER, END).isPresent();
+    }
+
+    /// The fields between a kind and its checksum, if both are right.
+    private static Optional<ByteReader> checked(DiskFile file, long position, int length, int kind)
+            throws IOException {
+        var bytes = new byte[length];
+        if (file.read(position, ByteBuffer.wrap(bytes)) < length) {
+            return Optional.empty();
+        }
+        var all = Bytes.owning(bytes);
+        var stored = new ByteReader(all.slice(length - 4, length)).readInt();
+        var fields = new ByteReader(all);
+        return fields.readInt() == kind && stored == Checksums.of(bytes, 0, length - 4)
+                ? Optional.of(fields)
+                : Optional.empty();
     }
 
     /// Writes chunk after chunk.
@@ -87,6 +123,15 @@ final class SnapshotFormat {
             put(header);
         }
 
+        /// Continues a file behind its first chunks.
+        Writer(DiskFile file, List<Extent> first) {
+            this.file = file;
+            position = first.getLast().end();
+            chunks = first.size();
+            payload = first.stream().mapToLong(Extent::length).sum();
+            crc = beginChecksum(chunks);
+        }
+
         /// Writes a piece of the next chunk, whose header follows when its length is known.
         void writeEarly(ByteBuffer piece) {
             try {
@@ -96,7 +141,7 @@ final class SnapshotFormat {
             }
         }
 
-        private void writePiece(ByteBuffer piece) throws IOException {
+        void writePiece(ByteBuffer piece) throws IOException {
             if (early == 0) {
                 file.write(position, ByteBuffer.allocate(CHUNK_HEADER));
             }

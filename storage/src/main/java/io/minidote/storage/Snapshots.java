@@ -1,7 +1,9 @@
 package io.minidote.storage;
 
 import io.minidote.base.Bytes;
+import io.minidote.codec.SavedCodec;
 import io.minidote.state.PointInTime;
+import io.minidote.state.SavedState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -60,12 +62,7 @@ public final class Snapshots {
         }
         try {
             try (var file = disk.create(temporary, 0)) {
-                var writer = new SnapshotFormat.Writer(file, logIndex);
-                var chunks = source.apply(writer::writeEarly);
-                while (chunks.hasNext()) {
-                    writer.write(chunks::next);
-                }
-                writer.finish();
+                writeTo(file, logIndex, source);
                 file.sync();
             }
         } catch (IOException failed) {
@@ -76,6 +73,27 @@ public final class Snapshots {
         }
         disk.rename(temporary, name);
         disk.sync();
+    }
+
+    /// Writes the snapshot of a transfer.
+    static void writeTo(DiskFile file, SavedState saved) throws IOException {
+        writeTo(file, saved.appends(), early -> SavedCodec.write(saved, early));
+    }
+
+    private static void writeTo(
+            DiskFile file, long logIndex, Function<Consumer<ByteBuffer>, Iterator<Bytes>> source)
+            throws IOException {
+        var writer = new SnapshotFormat.Writer(file, logIndex);
+        var chunks = source.apply(writer::writeEarly);
+        while (chunks.hasNext()) {
+            writer.write(chunks::next);
+        }
+        writer.finish();
+    }
+
+    /// The state of a peer, after its transfer is complete.
+    public StoredSnapshot received() throws IOException {
+        return new StoredSnapshot(disk, IncomingState.NAME, 0, size(IncomingState.NAME));
     }
 
     /// Deletes the snapshots that are needed neither for a start nor as history.

@@ -50,6 +50,9 @@ public final class StoredSnapshot {
         var file = disk.open(name);
         try {
             var reader = new SnapshotFormat.Reader(file, path(), logIndex);
+            if (name.equals(IncomingState.NAME)) {
+                var _ = reader.next(); // its label
+            }
             return new Chunks(path(), reader, file, progress);
         } catch (IOException failed) {
             file.close();

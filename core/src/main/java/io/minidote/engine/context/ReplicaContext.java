@@ -42,7 +42,7 @@ import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import io.minidote.transfer.Donor;
 import io.minidote.transfer.StateFetcher;
-import io.minidote.transfer.TransferOutput;
+import io.minidote.transfer.TransferContext;
 import io.minidote.watch.BlockedUpdates;
 import io.minidote.watch.ChangedObjects;
 import io.minidote.watch.KeyChangeFeed;
@@ -173,11 +173,9 @@ public final class ReplicaContext {
         donor = new Donor(settings.freshCluster(), settings.limits(), transit, new PeerOutput());
         stateFetcher =
                 new StateFetcher(
-                        settings.limits().retryAfter(),
+                        settings.limits(),
                         transit,
                         settings.memory(),
-                        state::weight,
-                        state::get,
                         saved.view().objects().layout(),
                         new PeerOutput());
     }
@@ -492,8 +490,8 @@ public final class ReplicaContext {
         outbox.hold(new Action.Send(peer, new Envelope(self, cluster(), message)));
     }
 
-    /// Sends the messages of anti-entropy and state transfers.
-    private final class PeerOutput implements AntiEntropy.Out, TransferOutput {
+    /// The replica as anti-entropy and state transfers see it.
+    private final class PeerOutput implements AntiEntropy.Out, TransferContext {
         @Override
         public void send(String peer, PeerMessage message) {
             ReplicaContext.this.send(peer, message);
@@ -512,6 +510,36 @@ public final class ReplicaContext {
         @Override
         public void hold(Action action) {
             outbox.hold(action);
+        }
+
+        @Override
+        public VectorClock delivered() {
+            return broadcast.delivered();
+        }
+
+        @Override
+        public VectorClock reportedBy(ReplicaId peer) {
+            return antiEntropy().reportedBy(peer);
+        }
+
+        @Override
+        public boolean accepts(ReplicaId peer, int level) {
+            return ReplicaContext.this.accepts(peer, level);
+        }
+
+        @Override
+        public boolean isForgotten(ReplicaId peer) {
+            return membership().isForgotten(peer);
+        }
+
+        @Override
+        public long weight() {
+            return state.weight();
+        }
+
+        @Override
+        public boolean isDiskFull() {
+            return !fits(0);
         }
     }
 }

@@ -2,12 +2,13 @@ package io.minidote.doors.redis;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.StateChunk;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.codec.StateChunks;
 import io.minidote.crdt.Key;
 import io.minidote.engine.Replica;
+import io.minidote.engine.StatesInMemory;
 import io.minidote.eviction.Eviction;
 import io.minidote.execution.PointInTimeReplay;
 import io.minidote.replica.Action;
@@ -73,6 +74,7 @@ final class DoorNode implements ReplicaAccess {
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     private boolean diskStopped;
     private volatile int mostAsked = Integer.MAX_VALUE;
+    private final StatesInMemory transfers;
     private volatile View view = View.EMPTY;
     private volatile int updates;
 
@@ -82,6 +84,11 @@ final class DoorNode implements ReplicaAccess {
         var settings =
                 Settings.of(peers, 7).with(new MemoryLimit(Replicas.MEMORY, Replicas.MEMORY));
         eviction = settings.eviction();
+        transfers =
+                new StatesInMemory(
+                        () -> StateChunk.USUAL_BYTES,
+                        () -> view,
+                        input -> replicas.enqueue(this, input));
         replica = new Replica(self, settings, saved);
         replicas.run(this, new Input.Room(1L << 40));
     }
@@ -432,13 +439,7 @@ final class DoorNode implements ReplicaAccess {
                         replicas.enqueue(this, new Input.Unwatch(watch));
                     }
                 }
-                case Action.ReadState(var transfer, var saved, var from, var count) ->
-                        replicas.enqueue(
-                                this,
-                                new Input.StateRead(
-                                        transfer,
-                                        new StateChunks(saved, StateChunks.USUAL_BYTES)
-                                                .read(from, count)));
+                case Action.OfTransfer work -> transfers.perform(work);
                 case Action.Adopt(var saved) -> {
                     adopted = saved.view().clock();
                     appended = saved.appends();
@@ -446,9 +447,9 @@ final class DoorNode implements ReplicaAccess {
                 }
                 case Action.Draft(var slice, _) -> replicas.enqueue(this, new Input.Drafted(slice));
                 case Action.Propose propose -> replicas.propose(propose);
-                case Action.EndState _,
+                case Action.KeepLog _,
                         Action.DropDraft _,
-                        Action.DraftCopy _,
+                        Action.KeepState _,
                         Action.ToGroup _,
                         Action.OfFailover _,
                         Action.Hash _,

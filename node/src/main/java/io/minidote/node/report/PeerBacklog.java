@@ -22,7 +22,7 @@ public record PeerBacklog(long bytes, Optional<Duration> catchUp) {
         }
         for (var transfer : replica.states().giving()) {
             if (transfer.peer().name().equals(name)) {
-                bytes += replica.memory().used() * (100 - transfer.percent()) / 100;
+                bytes += Math.max(0, transfer.total() - transfer.bytes());
             }
         }
         var rate = link.line().bytesPerSecond();

@@ -223,14 +223,30 @@ public record StatusReport(
                 .ifPresent(from -> {
                     values.put("fetching_from", from.peer().toString());
                     values.put("fetching_percent", from.percent());
+                    values.put("fetching", transfer(from));
                 });
         var giving = new LinkedHashMap<String, Object>();
         states.giving().forEach(to -> giving.put(to.peer().toString(), to.percent()));
         values.put("giving_percent", giving);
+        var details = new LinkedHashMap<String, Object>();
+        states.giving().forEach(to -> details.put(to.peer().toString(), transfer(to)));
+        values.put("giving", details);
+        values.put("failed", states.failures());
+        states.failure().ifPresent(why -> values.put("last_failure", why));
         values.put("fetched", states.fetched());
         values.put("given", states.given());
         values.put("fetched_bytes", states.bytesFetched());
         values.put("given_bytes", states.bytesGiven());
+        return values;
+    }
+
+    private static SequencedMap<String, Object> transfer(Status.Transfer transfer) {
+        var values = new LinkedHashMap<String, Object>();
+        values.put("stage", transfer.stage().toString());
+        values.put("bytes", transfer.bytes());
+        values.put("total_bytes", transfer.total());
+        values.put("bytes_per_second", transfer.rate());
+        transfer.left().ifPresent(time -> values.put("left_ms", time.toMillis()));
         return values;
     }
 

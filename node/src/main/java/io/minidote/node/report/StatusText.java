@@ -311,12 +311,16 @@ public final class StatusText {
         states.fetching()
                 .ifPresent(from ->
                         words.add(
-                                "fetching that of %s, %d %%"
-                                        .formatted(from.peer(), from.percent())));
+                                "fetching that of %s, %d %% (%s)"
+                                        .formatted(from.peer(), from.percent(), from.text())));
         states.giving()
                 .forEach(to ->
                         words.add(
-                                "giving its own to %s, %d %%".formatted(to.peer(), to.percent())));
+                                "giving its own to %s, %d %% (%s)"
+                                        .formatted(to.peer(), to.percent(), to.text())));
+        states.failure()
+                .ifPresent(why ->
+                        words.add("%s failed (%s)".formatted(count(states.failures()), why)));
         if (states.bytesFetched() > 0) {
             words.add(
                     "%s fetched (%s)"

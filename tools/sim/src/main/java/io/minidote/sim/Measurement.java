@@ -8,6 +8,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.StateChunk;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -15,7 +16,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.PeerCodec;
-import io.minidote.codec.StateChunks;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.engine.Replica;
@@ -24,10 +24,14 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
+import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
+import io.minidote.storage.Snapshots;
+import io.minidote.storage.StateFiles;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,7 +78,8 @@ public final class Measurement {
         }
     }
 
-    private final class Node {
+    private final class Node implements StateFiles.Host {
+        final StateFiles transfers;
         final ReplicaId self;
         final Replica replica;
 
@@ -99,7 +104,32 @@ public final class Measurement {
         Node(String name, List<String> others) {
             self = new ReplicaId(name, chance.seed());
             replica = new Replica(self, Settings.of(others, chance.seed() | 1), SavedState.NOTHING);
+            try {
+                transfers =
+                        new StateFiles(
+                                Snapshots.open(new SimulatedDisk(0)),
+                                self,
+                                StateChunk.USUAL_BYTES,
+                                this);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
             tick();
+        }
+
+        @Override
+        public void run(StateFiles.Lane lane, Runnable work) {
+            work.run();
+        }
+
+        @Override
+        public void tell(Input input) {
+            take(input);
+        }
+
+        @Override
+        public View published() {
+            return published;
         }
 
         private void tick() {
@@ -137,21 +167,16 @@ public final class Measurement {
                         take(
                                 new Input.Fetched(
                                         fetch, read(fetch), adopted.get(fetch.origin()) + 1));
-                case Action.ReadState(var transfer, var saved, var from, var count) ->
-                        take(
-                                new Input.StateRead(
-                                        transfer,
-                                        new StateChunks(saved, StateChunks.USUAL_BYTES)
-                                                .read(from, count)));
+                case Action.OfTransfer work -> transfers.perform(work);
                 case Action.Adopt(var saved) -> {
                     adopted = saved.view().clock();
                     appended = saved.appends();
                     take(new Input.Persisted(appended));
                 }
                 case Action.Draft(var slice, _) -> take(new Input.Drafted(slice));
-                case Action.EndState _,
+                case Action.KeepLog _,
                         Action.DropDraft _,
-                        Action.DraftCopy _,
+                        Action.KeepState _,
                         Action.ToGroup _,
                         Action.Hash _,
                         Action.Reply _,

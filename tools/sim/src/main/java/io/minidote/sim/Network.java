@@ -262,6 +262,20 @@ final class Network {
         cutOneWay(other, one);
     }
 
+    /// Cuts a link in both directions for a time, unless it is cut already.
+    void interrupt(String one, String other, long micros) {
+        if (nodes.containsKey(other)) {
+            for (var direction : List.of(direction(one, other), direction(other, one))) {
+                if (!direction.cut) {
+                    direction.cut = true;
+                    run.agenda.in(
+                            micros,
+                            () -> direction.cut &= run.agenda.micros() < direction.cutUntil);
+                }
+            }
+        }
+    }
+
     void cutOff(String name) {
         for (var other : nodes.keySet()) {
             if (!other.equals(name)) {

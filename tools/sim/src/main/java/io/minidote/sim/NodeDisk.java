@@ -14,6 +14,7 @@ import io.minidote.codec.FrameCodec;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.membership.Release;
+import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
@@ -45,7 +46,7 @@ import java.util.function.Consumer;
 /// take.
 final class NodeDisk {
 
-    private static final int DRAFT_HEADER = 512;
+    private static final int DRAFT_HEADER = RunningNode.CHUNK_BYTES;
 
     static final int SEGMENT_BYTES = 6 << 10;
 
@@ -56,6 +57,8 @@ final class NodeDisk {
     private final OperationLog log;
     private final Snapshots snapshots;
     private SnapshotDraft draft;
+    private int headerBytes = DRAFT_HEADER;
+    private Action.KeepLog keptLog = Action.KeepLog.NOTHING;
     private final List<Bytes> drafted = new ArrayList<>();
     private final Map<ReplicaId, Head> heads;
 
@@ -213,11 +216,12 @@ final class NodeDisk {
 
     private void prune(VectorClock stable) throws IOException {
         var inAll = snapshots.prune(node.retention(), log::bytesFrom, node.clock().now());
-        var pruned = log.prune(node.retention(), inAll, stable);
+        var pruned = log.prune(node.retention().during(keptLog), inAll, stable);
         run.tally.add(Count.SEGMENTS_PRUNED, pruned.segments());
         blockedBelow = pruned.heldBack() > 0 ? Optional.of(stable) : Optional.empty();
         costs.headMap(inAll, false).clear();
         var needed = costs.values().stream().mapToLong(cost -> cost).sum();
+        var forMembers = node.retention().bytes() + keptLog.bytes();
         if (inAll >= appendedAtStart) {
             bytesAtStart = 0;
         }
@@ -225,9 +229,9 @@ final class NodeDisk {
                 new Event.Pruned(
                         self,
                         log.bytes(),
-                        node.retention().bytes() + bytesAtStart + 2 * needed + 3 * SEGMENT_BYTES,
+                        forMembers + bytesAtStart + 2 * needed + 3 * SEGMENT_BYTES,
                         pruned.heldBack(),
-                        node.retention().bytes()));
+                        forMembers));
     }
 
     /// Checks that a member of the earlier release receives only data that it can read.
@@ -252,22 +256,30 @@ final class NodeDisk {
         draft.add(objects);
     }
 
-    void draftCopy(Bytes unit) throws IOException {
-        if (drafted.isEmpty()) {
+    void keep(SnapshotDraft received) throws IOException {
+        draft = received;
+        try (var chunks = snapshots.received().chunks(Progress.SILENT)) {
+            headerBytes += chunks.next().orElseThrow().length();
             drafted.add(Bytes.EMPTY);
+            for (var chunk = chunks.next(); chunk.isPresent(); chunk = chunks.next()) {
+                drafted.add(chunk.get());
+            }
         }
-        drafted.add(unit);
-        draft.copy(unit);
+    }
+
+    void keep(Action.KeepLog kept) {
+        keptLog = kept;
     }
 
     void dropDraft() throws IOException {
         draft.drop();
+        headerBytes = DRAFT_HEADER;
         drafted.clear();
         draft = new SnapshotDraft(snapshots, DRAFT_HEADER);
     }
 
     private boolean completeDraft(SavedState saved) throws IOException {
-        var header = DraftCodec.header(saved, DRAFT_HEADER);
+        var header = DraftCodec.header(saved, headerBytes);
         if (header.isPresent() && !drafted.isEmpty()) {
             if (drafted.getFirst().length() > 0) { // a copy has its answers
                 drafted.addAll(DraftCodec.end(saved));

@@ -5,7 +5,6 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.codec.StateChunks;
 import io.minidote.engine.UpdateFailed;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
@@ -24,6 +23,7 @@ import io.minidote.storage.LogOptions;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Progress;
 import io.minidote.storage.Snapshots;
+import io.minidote.storage.StateFiles;
 import io.minidote.storage.SyncMode;
 import io.minidote.store.Layout;
 import java.io.IOException;
@@ -46,7 +46,7 @@ import java.util.function.Predicate;
 /// are never carried out.
 final class RunningNode {
 
-    private static final int CHUNK_BYTES = 512;
+    static final int CHUNK_BYTES = 512;
     private static final int CAPTURE_EVERY = 10;
 
     /// The room that a replica reserves in the log beside the bytes of a frame.
@@ -79,7 +79,8 @@ final class RunningNode {
     private final Deque<Input> inbox = new ArrayDeque<>();
     private final Map<Long, Waiting> waiting = new LinkedHashMap<>();
     private final Map<Long, Predicate<WatchEvent>> listeners = new HashMap<>();
-    private final Map<Long, StateChunks> transfers = new HashMap<>();
+    private final TransferLanes lanes;
+    private final StateFiles transfers;
 
     private View published = View.EMPTY;
     private final Revisits revisits;
@@ -120,6 +121,8 @@ final class RunningNode {
         network = node.network();
         chance = node.chance();
         disk = new NodeDisk(node, settings.release(), log, snapshots, heads, this::take);
+        lanes = new TransferLanes(node, this, new Chance(settings.freshCluster()).split());
+        transfers = new StateFiles(snapshots, self, CHUNK_BYTES, lanes);
         revisits = new Revisits(run, self, log, snapshots);
         comparisons = new ComparisonTraffic(run.agenda, new Chance(settings.freshCluster()));
         if (settings.release() != Release.ANNOUNCED) {
@@ -193,6 +196,7 @@ final class RunningNode {
                         },
                         Progress.SILENT);
         var life = new RunningNode(node, settings, subject, log, snapshots, heads);
+        life.transfers.find().ifPresent(life.inbox::add);
         if (node.run().setup.engine() != Groups.Engine.NONE) {
             life.group = Optional.of(new NodeGroup(node, life, maker, disk, freshCluster));
         }
@@ -226,6 +230,11 @@ final class RunningNode {
     /// Lets the node crash after a number of actions.
     void crashIn(int actions) {
         crashIn = actions;
+    }
+
+    /// Lets the node crash after a delay, and start again soon.
+    void failIn(long micros) {
+        later(micros, () -> node.failed(new IOException("killed")));
     }
 
     /// Reports all unanswered requests as lost.
@@ -444,13 +453,12 @@ final class RunningNode {
             case Action.Fetch(var fetch) ->
                     later(chance.between(50, 5_000), () -> disk.fetch(fetch));
             case Action.Hash(var job) -> comparisons.run(job);
-            case Action.ReadState read -> {
-                var chunks =
-                        transfers.computeIfAbsent(
-                                read.transfer(), _ -> new StateChunks(read.saved(), CHUNK_BYTES));
-                later(chance.between(50, 5_000), () -> readState(read, chunks));
+            case Action.OfTransfer work -> {
+                lanes.disturb(work);
+                transfers.perform(work);
             }
-            case Action.EndState(var transfer) -> transfers.remove(transfer);
+            case Action.KeepState() -> disk.keep(transfers.keep());
+            case Action.KeepLog kept -> disk.keep(kept);
             case Action.Draft(var slice, var objects) -> {
                 disk.draft(objects);
                 later(chance.between(50, 10_000), () -> take(new Input.Drafted(slice)));
@@ -460,7 +468,6 @@ final class RunningNode {
                 trace("decides", order, 0);
                 door.ifPresent(open -> open.perform(order));
             }
-            case Action.DraftCopy(var unit) -> disk.draftCopy(unit);
             case Action.DropDraft() -> disk.dropDraft();
             case Action.Adopt(var saved) -> disk.adopt(saved);
             case Action.Save(var saved) -> later(chance.between(50, 20_000), () -> save(saved));
@@ -498,10 +505,6 @@ final class RunningNode {
         }
     }
 
-    private void readState(Action.ReadState read, StateChunks chunks) {
-        take(new Input.StateRead(read.transfer(), chunks.read(read.from(), read.count())));
-    }
-
     private void measured(Response response) {
         if (response instanceof Response.Inspected(var status)) {
             run.tally.add(Count.EVICTED, settings.eviction().evicted() - evicted);
@@ -511,7 +514,7 @@ final class RunningNode {
                             self,
                             settings,
                             status,
-                            transfers.size(),
+                            transfers.sending(),
                             disk.isBlockedAt(status.stable())));
         }
     }

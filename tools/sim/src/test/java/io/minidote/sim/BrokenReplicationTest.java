@@ -20,7 +20,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.BriefCodec;
 import io.minidote.codec.FrameCodec;
-import io.minidote.codec.StateChunks;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RemoveWinsSet;
 import io.minidote.membership.Release;
@@ -288,8 +287,23 @@ class BrokenReplicationTest {
                         "LostUpdates");
     }
 
-    /// The state is sent in its present form for each question about the next chunks, and in the
-    /// first form if it has become too short.
+    private static SavedState withObjects(SavedState header, SavedState objects) {
+        var view = header.view();
+        return new SavedState(
+                header.appends(),
+                new View(
+                        view.clock(),
+                        view.stable(),
+                        view.time(),
+                        objects.view().objects(),
+                        view.membership(),
+                        view.answers()),
+                header.heads(),
+                header.time(),
+                header.chains());
+    }
+
+    /// The header of the latest snapshot is sent with the present objects.
     @Test
     void aTransferMixesChunksOfTwoStates() {
         checker("P7 once")
@@ -297,37 +311,27 @@ class BrokenReplicationTest {
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
-                                    private Optional<SavedState> newest = Optional.empty();
+                                    private Optional<SavedState> older = Optional.empty();
 
                                     @Override
                                     List<Action> actions(List<Action> actions) {
                                         var kept = new ArrayList<Action>();
                                         for (var action : actions) {
                                             if (action instanceof Action.Save(var saved)) {
-                                                newest = Optional.of(saved);
+                                                older = Optional.of(saved);
                                             }
-                                            if (action
-                                                            instanceof
-                                                            Action.ReadState(
-                                                                    var transfer,
-                                                                    var saved,
-                                                                    var from,
-                                                                    var count)
-                                                    && from > 0) {
-                                                var mixed =
-                                                        new StateChunks(newest.orElse(saved), 512)
-                                                                .read(from, count);
-                                                kept.addAll(
-                                                        mixed.isEmpty()
-                                                                ? List.of(action)
-                                                                : actions(
-                                                                        stepAgain(
-                                                                                new Input.StateRead(
-                                                                                        transfer,
-                                                                                        mixed))));
-                                            } else {
-                                                kept.add(action);
-                                            }
+                                            kept.add(
+                                                    action
+                                                                    instanceof
+                                                                    Action.WriteState(
+                                                                            var transfer,
+                                                                            var saved)
+                                                            ? new Action.WriteState(
+                                                                    transfer,
+                                                                    withObjects(
+                                                                            older.orElse(saved),
+                                                                            saved))
+                                                            : action);
                                         }
                                         return kept;
                                     }

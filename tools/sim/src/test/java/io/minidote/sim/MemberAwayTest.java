@@ -61,9 +61,6 @@ class MemberAwayTest {
         checkers.add(new SessionsStayFew());
         var run = new Run(checkers, Setup.PLAIN);
         var network = new Network(run, chance.split(), chance.split(), maker);
-        if (seed == 2) {
-            network.calm(); // its lasting losses keep a second member from its state transfer
-        }
         var nodes = new Nodes(3, run, network, chance.split(), maker);
         nodes.forEach(node -> run.agenda.in(0, node::start));
         run.agenda.in(BEGIN, () -> network.cutOff("c"));

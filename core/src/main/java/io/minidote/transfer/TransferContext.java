@@ -1,0 +1,33 @@
+package io.minidote.transfer;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.replica.Action;
+
+/// The part of a replica that state transfers use.
+public interface TransferContext {
+    void send(String peer, PeerMessage message);
+
+    /// Carries out `action` once everything appended to the log so far is on disk.
+    void hold(Action action);
+
+    /// Passes an action on without waiting for the disk.
+    void emit(Action action);
+
+    VectorClock delivered();
+
+    /// The weight of this replica's data.
+    long weight();
+
+    /// The latest clock that a peer has reported; the empty one before its first report.
+    VectorClock reportedBy(ReplicaId peer);
+
+    /// Whether a peer reads the messages of a format level.
+    boolean accepts(ReplicaId peer, int level);
+
+    boolean isForgotten(ReplicaId peer);
+
+    /// Whether the log has no room for updates.
+    boolean isDiskFull();
+}
