@@ -96,7 +96,7 @@ class SlowTransferTest extends TransferScenario {
 
     @Test
     void theWindowGrowsWithTheAcknowledgements() {
-cluster.chunkBytes = 50;
+        cluster.chunkBytes = 50;
         begin();
         var first = queue.size();
         arrive(first);

@@ -48,7 +48,7 @@ final class CatchUpWait {
     }
 
     private boolean isReceiving(List<ReplicaId> members) {
-        return context.stateFetcher.isBusy()
+        return context.stateFetcher.isAdvancing()
                 || members.stream()
                         .anyMatch(each -> context.transit.isArrivingInPieces(each.name()));
     }

@@ -35,7 +35,7 @@ final class LongCatchUp {
     }
 
     void step(Duration longTransfer) {
-        if (!context.stateFetcher.isBusy() || current != null || !context.serves()) {
+        if (!context.stateFetcher.isAdvancing() || current != null || !context.serves()) {
             idle = presence.now();
         } else if (!presence.now().isBefore(idle.plus(longTransfer))) {
             follow(waits.get());

@@ -228,15 +228,16 @@ public record StatusReport(
         var giving = new LinkedHashMap<String, Object>();
         states.giving().forEach(to -> giving.put(to.peer().toString(), to.percent()));
         values.put("giving_percent", giving);
+        values.put("fetched", states.fetched());
+        values.put("given", states.given());
+        values.put("fetched_bytes", states.bytesFetched());
+        values.put("given_bytes", states.bytesGiven());
         var details = new LinkedHashMap<String, Object>();
         states.giving().forEach(to -> details.put(to.peer().toString(), transfer(to)));
         values.put("giving", details);
         values.put("failed", states.failures());
         states.failure().ifPresent(why -> values.put("last_failure", why));
-        values.put("fetched", states.fetched());
-        values.put("given", states.given());
-        values.put("fetched_bytes", states.bytesFetched());
-        values.put("given_bytes", states.bytesGiven());
+
         return values;
     }
 
