@@ -2,8 +2,10 @@ package io.minidote.base;
 
 import io.minidote.base.TreeBranch.Row;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// An immutable B-tree with leaves of bytes, whose branches count their entries. A change copies
 /// one leaf and the path to it, so all earlier versions stay valid.
@@ -98,16 +100,16 @@ public final class ByteTree implements Weighed {
 
     /// Shows all entries sorted by name, and those of one name by value.
     public void forEachByName(Consumer<TreeEntry> action) {
-        var sorted = new SortedEntries(size, false);
-        TreeBranch.forEachLeaf(root, sorted::add);
-        sorted.sort();
-        var entry = new TreeEntry(emptyLeaf(), 0);
-        for (var i = 0; i < size; i++) {
-            sorted.expect(i);
-            entry.leaf = sorted.leaf(i);
-            entry.index = sorted.index(i);
-            action.accept(entry);
-        }
+        NameOrder.forEach(this, action);
+    }
+
+    /// Reads the entries in the order of ranks, each when it is requested.
+    public <T> Iterator<T> iterator(Function<TreeEntry, T> read) {
+        var at = at(-1);
+        return Iterators.until(() -> {
+            at.next();
+            return at.hasEntry() ? read.apply(at) : null;
+        });
     }
 
     // --- changes

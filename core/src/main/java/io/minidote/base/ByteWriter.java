@@ -266,6 +266,7 @@ public class ByteWriter {
             checkLimit(value.length());
             largeBytes = Math.addExact(largeBytes, value.length());
             large.add(new Large(length, value));
+            drain();
             return;
         }
         room(value.length());

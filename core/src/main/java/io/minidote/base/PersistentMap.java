@@ -185,6 +185,11 @@ public final class PersistentMap<K extends Comparable<K> & Weighed, V extends We
         return Entries::new;
     }
 
+    /// The keys in the same order.
+    public Iterator<K> keys() {
+        return Iterators.map(new Entries(), Map.Entry::getKey);
+    }
+
     private final class Entries implements Iterator<Map.Entry<K, V>> {
 
         private final Queue<Map.Entry<K, V>> taken = new ArrayDeque<>();

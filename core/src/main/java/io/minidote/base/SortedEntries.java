@@ -48,11 +48,16 @@ final class SortedEntries {
     }
 
     void add(byte[] leaf) {
-        for (var i = 0; i < TreeLeaf.size(leaf); i++, size++) {
-            leaves[size] = leaf;
-            indexes[size] = (char) i;
-            sorted[size] = size;
+        for (var i = 0; i < TreeLeaf.size(leaf); i++) {
+            add(leaf, i);
         }
+    }
+
+    void add(byte[] leaf, int index) {
+        leaves[size] = leaf;
+        indexes[size] = (char) index;
+        sorted[size] = size;
+        size++;
     }
 
     /// The number of entries that were added before the one with this rank.

@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
+import io.minidote.base.TreeEntry;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -180,7 +181,9 @@ public final class AddWinsSet
             super(
                     "set_aw",
                     EMPTY,
-                    Pieces.elements(AddWinsSet::value, Operation.Add::new),
+                    Pieces.divisible(
+                            Pieces.elements(AddWinsSet::value, Operation.Add::new),
+                            set -> set.members.names().iterator(TreeEntry::name)),
                     Extent.packed(AddWinsSet::size, 3 * Extent.ELEMENT / 2),
                     "a set in which an add wins over a concurrent remove",
                     List.of(

@@ -198,16 +198,21 @@ public final class Elements implements Weighed {
         }
     }
 
-    /// Writes elements as [#write] does. They are joined first only if they may be a text.
+    /// Writes elements as [#write] does. They are not joined.
     static void write(List<Bytes> elements, CausalWriter out) {
+        var length = 0L;
         for (var element : elements) {
-            if (element.length() == 0 || element.length() != lengthOfCharacter(element.at(0))) {
+            if (element.length() == 0
+                    || element.length() != lengthOfCharacter(element.at(0))
+                    || !isText(element)) {
                 out.writeVarint(2L * elements.size());
                 elements.forEach(out::writeBytes);
                 return;
             }
+            length += element.length();
         }
-        of(elements).write(out);
+        out.writeVarint(2 * length + 1);
+        elements.forEach(out::writeRaw);
     }
 
     static Elements read(CausalReader in) {

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -427,8 +428,29 @@ record Fields(
         return field.type() == Expiry.TYPE && !string(field.key()).exists();
     }
 
+    /// All fields in the order of their places, without a copy.
+    Iterator<Field<?, ?, ?>> unsorted() {
+        return objects.tree().iterator(objects::key);
+    }
+
+    /// An expiry follows its string, because an absent string takes none.
     void pieces(Pieces.Sink sink) {
-        living().forEach(field -> piece(field, sink));
+        if (weight() <= sink.limit()) {
+            sink.forEach(living().iterator(), field -> piece(field, sink));
+            return;
+        }
+        sink.forEach(
+                unsorted(),
+                field -> {
+                    if (field.type() != Expiry.TYPE || isLeftOver(field)) {
+                        piece(field, sink);
+                    }
+                    if (field.type() == StringValue.TYPE
+                            && !dues.isEmpty()
+                            && find(field).exists()) {
+                        piece(new Field<>(field.key(), Expiry.TYPE), sink);
+                    }
+                });
     }
 
     private <S extends Crdt<S, O, E>, O, E> void piece(Field<S, O, E> field, Pieces.Sink sink) {

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /// A set that only grows. No element is ever removed, so the set needs no dots.
 public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
@@ -90,7 +91,12 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
             super(
                     "set_go",
                     EMPTY,
-                    Pieces.elements(GrowOnlySet::value, Operation.Add::new),
+                    Pieces.divisible(
+                            Pieces.elements(GrowOnlySet::value, Operation.Add::new),
+                            set ->
+                                    IntStream.range(0, set.size())
+                                            .mapToObj(set.elements::at)
+                                            .iterator()),
                     Extent.shared(set -> set.elements.size()),
                     "a set that only grows",
                     List.of(

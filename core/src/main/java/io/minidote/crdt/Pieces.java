@@ -1,12 +1,16 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
+import io.minidote.base.Weighed;
 import io.minidote.crdt.dots.Sums;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
@@ -61,6 +65,25 @@ public record Pieces<S, O>(BiConsumer<S, Sink> writer, Reader<O> reader) {
 
         /// Adds the pieces of an object in a map.
         <S extends Crdt<S, O, E>, O, E> void add(Field<S, O, E> field, S object);
+
+        /// Runs a step for each element. The sink may postpone the steps; their pieces keep their
+        /// place.
+        default <T> void forEach(Iterator<T> elements, Consumer<T> step) {
+            elements.forEachRemaining(step);
+        }
+
+        /// The maximum weight of a piece of several elements. A heavier object lists its elements
+        /// in the order of its memory.
+        default long limit() {
+            return Long.MAX_VALUE;
+        }
+
+        /// Adds the elements of a collection, in pieces within the [#limit].
+        default void addAll(Iterator<Bytes> elements) {
+            forEach(
+                    Iterators.batches(elements, Bytes::weight, limit()),
+                    words -> add(Verb.ADD, words));
+        }
 
         /// Offers the operation that a piece would become, which saves a copy the words.
         ///
@@ -118,6 +141,22 @@ public record Pieces<S, O>(BiConsumer<S, Sink> writer, Reader<O> reader) {
                 Verb.ADD,
                 state -> List.copyOf(value.apply(state)),
                 words -> add.apply(some(words)));
+    }
+
+    /// The same pieces, except for an object beyond the [limit][Sink#limit] of a sink.
+    ///
+    /// @param elements lists the words of [Verb#ADD] without a copy of the object
+    static <S extends Weighed, O> Pieces<S, O> divisible(
+            Pieces<S, O> whole, Function<S, Iterator<Bytes>> elements) {
+        return new Pieces<>(
+                (state, sink) -> {
+                    if (state.weight() > sink.limit()) {
+                        sink.addAll(elements.apply(state));
+                    } else {
+                        whole.writer.accept(state, sink);
+                    }
+                },
+                whole.reader);
     }
 
     /// A value that is one byte string.

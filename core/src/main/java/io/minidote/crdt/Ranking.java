@@ -4,6 +4,7 @@ import io.minidote.base.ByteTree;
 import io.minidote.base.TreeEntry;
 import io.minidote.crdt.ScoredSet.Scored;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -73,6 +74,10 @@ public final class Ranking {
             slice.add(scored(at));
         }
         return slice;
+    }
+
+    Iterator<Scored> iterator() {
+        return tree.iterator(Ranking::scored);
     }
 
     public void forEach(Consumer<Scored> action) {

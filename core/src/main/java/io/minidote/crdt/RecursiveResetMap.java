@@ -222,6 +222,11 @@ public record RecursiveResetMap(Fields fields)
         return fields.fields();
     }
 
+    /// The same in no order of meaning, without a copy.
+    public Iterable<Field<?, ?, ?>> unsortedNames() {
+        return fields::unsorted;
+    }
+
     /// Number of fields.
     public int size() {
         return fields.shown();

@@ -168,7 +168,9 @@ public record RemoveWinsSet(
             super(
                     "set_rw",
                     EMPTY,
-                    Pieces.elements(RemoveWinsSet::value, Operation.Add::new),
+                    Pieces.divisible(
+                            Pieces.elements(RemoveWinsSet::value, Operation.Add::new),
+                            set -> set.live.dots().keys()),
                     Extent.shared(set -> set.live.size()),
                     "a set in which a remove wins over a concurrent add",
                     List.of(

@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import io.minidote.base.ByteTree;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
 import io.minidote.base.TreeLoader;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -20,7 +21,6 @@ import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryReader;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -67,14 +67,16 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
                 return;
             }
         }
-        var words = new ArrayList<Bytes>(set.size());
-        set.ranking()
-                .forEach(scored -> {
-                    var word = ByteBuffer.allocate(Double.BYTES + scored.member().length());
-                    word.putDouble(scored.score()).put(scored.member().asBuffer());
-                    words.add(Bytes.owning(word.array()));
-                });
-        sink.add(Pieces.Verb.ADD, words);
+        sink.addAll(
+                Iterators.map(
+                        set.ranking().iterator(),
+                        scored -> {
+                            var word = ByteBuffer.allocate(Double.BYTES + scored.member().length());
+                            return Bytes.owning(
+                                    word.putDouble(scored.score())
+                                            .put(scored.member().asBuffer())
+                                            .array());
+                        }));
     }
 
     private static List<Operation> operations(

@@ -502,6 +502,11 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         return slice(0, Math.min(most, size()));
     }
 
+    /// All elements, each of which is copied when it is read. The list serves one thread.
+    public List<Bytes> view() {
+        return runs.elements().view(0, Math.toIntExact(size()));
+    }
+
     @Override
     public boolean readsSome() {
         return true;

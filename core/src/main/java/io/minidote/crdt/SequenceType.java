@@ -49,10 +49,12 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
                 "sequence",
                 0,
                 Sequence.EMPTY,
-                Pieces.one(
-                        Pieces.Verb.ADD,
-                        list -> list.runs().elements().view(0, Math.toIntExact(list.size())),
-                        words -> Operation.Insert.elements(-1, words)),
+                Pieces.divisible(
+                        Pieces.one(
+                                Pieces.Verb.ADD,
+                                Sequence::view,
+                                words -> Operation.Insert.elements(-1, words)),
+                        list -> list.view().iterator()),
                 new Extent<>(
                         Sequence::size,
                         list -> list.weight() + Extent.ELEMENT * list.size(),

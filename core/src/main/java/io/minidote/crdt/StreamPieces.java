@@ -4,6 +4,8 @@ import static io.minidote.crdt.Pieces.natural;
 import static io.minidote.crdt.Pieces.number;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Pieces.Verb;
 import io.minidote.crdt.StreamOperation.Claim;
 import io.minidote.crdt.StreamOperation.Claimed;
@@ -15,6 +17,8 @@ import java.util.OptionalLong;
 /// The [Pieces] of a stream: its entries, its last id, and its groups.
 final class StreamPieces {
 
+    private static final int PAGE = 128;
+
     private StreamPieces() {}
 
     /// Of concurrent entries with equal ids, the later ones get the next ids.
@@ -23,48 +27,74 @@ final class StreamPieces {
             // A group that has read only removed entries needs an event before the first entry.
             sink.add(Verb.LAST_ID, List.of(word(StreamId.ZERO), Bytes.of(0)));
         }
-        var last = StreamId.ZERO;
-        for (var entry : stream.range(StreamId.ZERO, StreamId.GREATEST, Integer.MAX_VALUE)) {
-            last = entry.id().max(last.next().orElse(last));
-            var words = entry.words();
-            if (!sink.offer(new StreamOperation.Restore(last, words))) {
-                var all = new ArrayList<>(words);
-                all.addFirst(word(last));
-                sink.add(Verb.ENTRY, all);
-            }
+        var last = new StreamId[] {StreamId.ZERO};
+        sink.forEach(
+                entries(stream),
+                entry -> {
+                    var id = entry.id().max(last[0].next().orElse(last[0]));
+                    last[0] = id;
+                    var words = entry.words();
+                    if (!sink.offer(new StreamOperation.Restore(id, words))) {
+                        var all = new ArrayList<>(words);
+                        all.addFirst(word(id));
+                        sink.add(Verb.ENTRY, all);
+                    }
+                });
+        // As a step, it runs after those of the entries.
+        sink.forEach(
+                List.of(stream.lastId()).iterator(),
+                id ->
+                        sink.add(
+                                Verb.LAST_ID,
+                                List.of(word(last[0].max(id)), Bytes.of(stream.added()))));
+        sink.forEach(stream.groupNames().iterator(), name -> writeGroup(stream, name, sink));
+    }
+
+    private static Iterator<StreamEntry> entries(EntryStream stream) {
+        var read = new VectorClock[] {VectorClock.EMPTY};
+        Iterator<List<StreamEntry>> pages =
+                Iterators.until(() -> {
+                    var page = stream.unread(read[0], PAGE);
+                    read[0] = EntryStream.read(read[0], page);
+                    return page.isEmpty() ? null : page;
+                });
+        return Iterators.flatMap(pages, List::iterator);
+    }
+
+    private static void writeGroup(EntryStream stream, Bytes name, Pieces.Sink sink) {
+        var group = stream.group(name).orElseThrow();
+        var after = word(stream.deliveredUpTo(group));
+        if (group.isFresh()) {
+            sink.add(Verb.GROUP, List.of(name, after));
+        } else {
+            sink.add(Verb.GROUP, List.of(name));
+            sink.add(Verb.DELIVERED, List.of(name, Bytes.EMPTY, after));
+            sink.add(Verb.DELETE_CONSUMER, List.of(name, Bytes.EMPTY));
         }
-        sink.add(Verb.LAST_ID, List.of(word(last.max(stream.lastId())), Bytes.of(stream.added())));
-        for (var name : stream.groupNames()) {
-            var group = stream.group(name).orElseThrow();
-            var after = word(stream.deliveredUpTo(group));
-            if (group.isFresh()) {
-                sink.add(Verb.GROUP, List.of(name, after));
-            } else {
-                sink.add(Verb.GROUP, List.of(name));
-                sink.add(Verb.DELIVERED, List.of(name, Bytes.EMPTY, after));
-                sink.add(Verb.DELETE_CONSUMER, List.of(name, Bytes.EMPTY));
-            }
-            for (var pending : group.pending()) {
-                var delivery = pending.delivery();
-                sink.add(
-                        Verb.CLAIM,
-                        List.of(
-                                name,
-                                delivery.consumer(),
-                                Bytes.of(delivery.millis()),
-                                word(pending.id()),
-                                Bytes.of(delivery.count())));
-            }
-            for (var consumer : group.consumerNames()) {
-                var active = Math.max(0, group.active(consumer));
-                var times =
-                        new StreamOperation.RestoreConsumer(
-                                name, consumer, group.seen(consumer), active);
-                if (sink.level() < StreamEffect.RestoreConsumer.LEVEL || !sink.offer(times)) {
-                    sink.add(Verb.CLAIM, List.of(name, consumer, Bytes.of(active)));
-                }
-            }
-        }
+        sink.forEach(
+                group.pending().iterator(),
+                pending -> {
+                    var delivery = pending.delivery();
+                    sink.add(
+                            Verb.CLAIM,
+                            List.of(
+                                    name,
+                                    delivery.consumer(),
+                                    Bytes.of(delivery.millis()),
+                                    word(pending.id()),
+                                    Bytes.of(delivery.count())));
+                });
+        sink.forEach(
+                group.consumerNames().iterator(),
+                consumer -> {
+                    var active = Math.max(0, group.active(consumer));
+                    var times =
+                            new StreamOperation.RestoreConsumer(
+                                    name, consumer, group.seen(consumer), active);
+                    if (sink.level() < StreamEffect.RestoreConsumer.LEVEL || !sink.offer(times)) {
+                        sink.add(Verb.CLAIM, List.of(name, consumer, Bytes.of(active)));
+                    }
+                });
     }
 
     static List<StreamOperation> read(Verb verb, List<Bytes> all, Pieces.Target target) {

@@ -187,7 +187,9 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
             super(
                     "set_2p",
                     EMPTY,
-                    Pieces.elements(TwoPhaseSet::value, Operation.Add::new),
+                    Pieces.divisible(
+                            Pieces.elements(TwoPhaseSet::value, Operation.Add::new),
+                            set -> set.live.dots().keys()),
                     Extent.shared(set -> set.live.size()),
                     "a set in which a removed element never comes back",
                     List.of(

@@ -16,6 +16,7 @@ public final class RequestConditions implements Writing.Conditions {
     private final TransactionBuilder request;
     boolean holdsExpiry = true;
     boolean forbidsEviction;
+    boolean isLoad;
 
     RequestConditions(TransactionBuilder request) {
         this.request = request;
@@ -33,6 +34,11 @@ public final class RequestConditions implements Writing.Conditions {
     @Override
     public void forbidEviction() {
         forbidsEviction = true;
+    }
+
+    @Override
+    public void markAsLoad() {
+        isLoad = true;
     }
 
     @Override

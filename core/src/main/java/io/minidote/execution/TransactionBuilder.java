@@ -254,6 +254,10 @@ public final class TransactionBuilder implements Writing {
         return conditions == null || !conditions.forbidsEviction;
     }
 
+    public boolean isLoad() {
+        return conditions != null && conditions.isLoad;
+    }
+
     // --- changing
 
     @Override

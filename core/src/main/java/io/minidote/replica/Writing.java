@@ -80,6 +80,10 @@ public interface Writing {
         /// in an interactive transaction.
         void forbidEviction();
 
+        /// Gives the request the [margin][io.minidote.state.MemoryLimit#loadMargin] of restores and
+        /// imports.
+        default void markAsLoad() {}
+
         /// Null if the transaction does not run on the newest state of its replica, and so can use
         /// no limit.
         @Nullable Shareholder shareholder();

@@ -26,6 +26,12 @@ public record MemoryLimit(long max, long reserve, long old) {
         }
     }
 
+    /// The part of the reserve that restores and imports may use. The same values take slightly
+    /// more or less memory at each node, and the data of a full node must fit into an equal one.
+    public static long loadMargin(long max, long reserve) {
+        return Math.min(max / 8, reserve);
+    }
+
     /// Whether the data may have this weight, including updates of other replicas and the metadata
     /// that removals leave.
     public boolean fits(long weight) {

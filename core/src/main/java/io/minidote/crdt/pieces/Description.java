@@ -6,32 +6,31 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Pieces;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/// Lists the pieces of an object, and of the objects in it.
+/// Lists the pieces of an object, and of the objects in it. As a sink, it collects the operations
+/// of a copy.
 public final class Description implements Pieces.Sink {
 
-    private final Consumer<Piece> pieces;
+    /// The weight from which a backup or a move divides a collection.
+    public static final long PIECE_WEIGHT = 256 << 10;
 
-    /// Those of a copy; null for a backup.
-    private final @Nullable List<Object> operations;
+    private final List<Object> operations = new ArrayList<>();
+    private final Pieces.Target target;
 
     private List<Field<?, ?, ?>> path = List.of();
     private boolean isRefused;
-    private int level;
 
-    private Description(Consumer<Piece> pieces, @Nullable List<Object> operations) {
-        this.pieces = pieces;
-        this.operations = operations;
+    private Description(int level) {
+        target = new Pieces.Target(level, -1);
     }
 
-    /// The pieces of a backup.
-    public static <S extends Crdt<S, O, E>, O, E> void of(
-            DataType<S, O, E> type, S state, Consumer<Piece> pieces) {
-        new Description(pieces, null).add(new Field<>(Bytes.EMPTY, type), state);
+    /// The pieces of a backup. Each is made when it is requested.
+    public static <S extends Crdt<S, O, E>, O, E> Iterator<Piece> of(
+            DataType<S, O, E> type, S state) {
+        return LazyPieces.of(List.of(), new Field<>(Bytes.EMPTY, type), state);
     }
 
     /// The operations that give an empty object the value of `state` in one transaction. Empty if
@@ -41,23 +40,17 @@ public final class Description implements Pieces.Sink {
     @SuppressWarnings("unchecked") // each piece begins at the object of this type
     public static <S extends Crdt<S, O, E>, O, E> Optional<List<O>> copy(
             DataType<S, O, E> type, S state, int level) {
-        var operations = new ArrayList<Object>();
-        var target = new Pieces.Target(level, -1);
-        var all =
-                new Description(
-                        piece ->
-                                piece.changes(target)
-                                        .forEach(change -> operations.add(change.operation())),
-                        operations);
-        all.level = level;
+        var all = new Description(level);
         all.add(new Field<>(Bytes.EMPTY, type), state);
-        return all.isRefused ? Optional.empty() : Optional.of((List<O>) operations);
+        return all.isRefused ? Optional.empty() : Optional.of((List<O>) all.operations);
     }
 
     @Override
     public void add(Pieces.Verb verb, List<Bytes> words) {
         if (!isRefused) {
-            pieces.accept(new Piece(path, verb, words));
+            new Piece(path, verb, words)
+                    .changes(target)
+                    .forEach(change -> operations.add(change.operation()));
         }
     }
 
@@ -73,21 +66,21 @@ public final class Description implements Pieces.Sink {
 
     @Override
     public boolean offer(Object operation) {
-        return operations != null && operations.add(Piece.along(path, operation).operation());
+        return operations.add(Piece.along(path, operation).operation());
     }
 
     @Override
     public int level() {
-        return level;
+        return target.level();
     }
 
     @Override
     public boolean takesAllVerbs() {
-        return operations != null && path.size() == 1;
+        return path.size() == 1;
     }
 
     @Override
     public void refuseCopy() {
-        isRefused = operations != null;
+        isRefused = true;
     }
 }

@@ -3,6 +3,7 @@ package io.minidote.crdt.pieces;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
 import io.minidote.clock.CausalReader;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
@@ -18,9 +19,11 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /// A piece of the value of a key, as [Pieces] describes it. It can be written and divided.
 ///
@@ -138,41 +141,30 @@ public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
     }
 
     /// Pieces with the same result, of at most `most` bytes as far as its elements allow.
-    public List<Piece> divided(long most) {
+    public Iterator<Piece> divided(long most) {
         if (bytes() <= most) {
-            return List.of(this);
+            return List.of(this).iterator();
         }
         var room = (int) Math.max(PER_PIECE, most - bytes(path) - PER_WORD);
         if (type() == StringValue.TYPE && words.getFirst().length() > room) {
             return stretches(words.getFirst(), room);
         }
-        return verb == Verb.ADD ? groups(room) : List.of(this);
+        return verb == Verb.ADD ? groups(room) : List.of(this).iterator();
     }
 
-    private List<Piece> stretches(Bytes text, int room) {
-        var pieces = new ArrayList<Piece>();
-        for (var from = 0; from < text.length(); from += room) {
-            var stretch = text.slice(from, Math.min(text.length(), from + room));
-            pieces.add(new Piece(path, from == 0 ? verb : Verb.APPEND, List.of(stretch)));
-        }
-        return pieces;
+    private Iterator<Piece> stretches(Bytes text, int room) {
+        return IntStream.range(0, Math.ceilDiv(text.length(), room))
+                .mapToObj(i -> {
+                    var stretch = text.slice(i * room, Math.min(text.length(), (i + 1) * room));
+                    return new Piece(path, i == 0 ? verb : Verb.APPEND, List.of(stretch));
+                })
+                .iterator();
     }
 
-    private List<Piece> groups(int room) {
-        var pieces = new ArrayList<Piece>();
-        var from = 0;
-        var bytes = 0L;
-        for (var i = 0; i < words.size(); i++) {
-            var more = words.get(i).length() + PER_WORD;
-            if (i > from && bytes + more > room) {
-                pieces.add(with(words.subList(from, i)));
-                from = i;
-                bytes = 0;
-            }
-            bytes += more;
-        }
-        pieces.add(with(words.subList(from, words.size())));
-        return pieces;
+    private Iterator<Piece> groups(int room) {
+        return Iterators.map(
+                Iterators.batches(words.iterator(), word -> word.length() + PER_WORD, room),
+                this::with);
     }
 
     private Piece with(List<Bytes> others) {

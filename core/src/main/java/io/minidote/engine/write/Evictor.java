@@ -137,6 +137,9 @@ public final class Evictor {
         var after = weight() + growth;
         return growth <= 0
                 || after <= limit()
+                || request.isLoad()
+                        && !eviction.isOn()
+                        && after <= limit() + MemoryLimit.loadMargin(limit(), memory.reserve())
                 || isEvicting
                 || canEvict()
                         && request.mayEvict()

@@ -103,7 +103,10 @@ public final class BackupCommand implements Callable<Integer> {
             }
             var patterns = BackupPatterns.of(shards, err);
             var progress = new Progress(err, err);
-            var total = views.stream().mapToLong(ShardView::keys).sum();
+            var total =
+                    views.stream().allMatch(view -> view.bytes() >= 0)
+                            ? views.stream().mapToLong(ShardView::bytes).sum()
+                            : 0;
             try (var backup =
                     new BackupFile.Writer(
                             file,
@@ -112,6 +115,8 @@ public final class BackupCommand implements Callable<Integer> {
                                     .collect(Collectors.joining(",")))) {
                 var selection = new BackupSelection(err);
                 var keys = 0L;
+                var received = 0L;
+                var earlierShards = 0L;
                 for (var view : views) {
                     var connection = view.shard().connection();
                     // Requests the next entries while the present ones are written.
@@ -120,16 +125,23 @@ public final class BackupCommand implements Callable<Integer> {
                     for (var entries = entries(connection.receive());
                             !entries.isEmpty();
                             entries = entries(connection.receive())) {
+                        if (progress.isDue()) {
+                            progress.bytes(
+                                    "saved",
+                                    total == 0 ? received : earlierShards + progress(connection, 0),
+                                    total);
+                        }
                         connection.send("MINIDOTE.EXPORT", "NEXT");
                         connection.flush();
                         for (var entry : entries) {
                             if (selection.takes(entry, view.shard().owner())) {
                                 backup.add(entry);
+                                received += entry.size();
                                 keys += entry.continues() ? 0 : 1;
                             }
                         }
-                        progress.at("saved", keys, total);
                     }
+                    earlierShards += view.bytes();
                     connection.close(); // releases the view
                     for (var user : view.users()) {
                         if (selection.takes(user, view.shard().owner())) {
@@ -147,9 +159,17 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
+    /// A number of the reply to PROGRESS; -1 from an earlier release.
+    private static long progress(RespConnection connection, int index) throws IOException {
+        var reply = connection.call("MINIDOTE.EXPORT", "PROGRESS");
+        return reply instanceof Reply.Failure ? -1 : reply.many().get(index).number();
+    }
+
     /// The moment of one shard.
+    ///
+    /// @param bytes the memory of its data, or -1
     private record ShardView(
-            Shards.Member shard, String clock, long keys, List<BackupFile.Entry> users) {}
+            Shards.Member shard, String clock, long bytes, List<BackupFile.Entry> users) {}
 
     private static ShardView begin(Shards.Member shard, Optional<String> moment, boolean users)
             throws IOException {
@@ -166,7 +186,7 @@ public final class BackupCommand implements Callable<Integer> {
         return new ShardView(
                 shard,
                 head.get(0).text(),
-                head.get(1).number(),
+                progress(connection, 1),
                 lines.stream().map(BackupUsers::entry).toList());
     }
 

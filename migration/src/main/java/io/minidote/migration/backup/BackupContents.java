@@ -32,6 +32,7 @@ public final class BackupContents {
     public final NeededRoom size = new NeededRoom();
 
     private long keys;
+    private long bytes;
     private long largestPiece;
     private boolean hasConcurrentValues;
     private Optional<BackupFile.Name> last = Optional.empty();
@@ -54,6 +55,7 @@ public final class BackupContents {
     }
 
     private boolean add(BackupFile.Entry entry, boolean thoroughly) {
+        bytes += entry.size();
         var before = last;
         last = Optional.of(entry.name());
         keys += entry.continues() ? 0 : 1;
@@ -101,6 +103,11 @@ public final class BackupContents {
                     }
                 });
         return sizes;
+    }
+
+    /// The size of all entries of keys.
+    long bytes() {
+        return bytes;
     }
 
     long keys() {

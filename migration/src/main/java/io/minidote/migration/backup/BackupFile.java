@@ -64,6 +64,10 @@ public final class BackupFile {
             return new Name(bucket, key);
         }
 
+        long size() {
+            return name().bytes() + data.length();
+        }
+
         boolean isUser() {
             return bucket.equals(USERS);
         }

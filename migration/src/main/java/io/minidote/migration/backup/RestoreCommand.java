@@ -87,6 +87,7 @@ public final class RestoreCommand implements Callable<Integer> {
     private @Nullable Path file;
 
     private long sent;
+    private long sentBytes;
 
     /// The work at one shard.
     private record Share(
@@ -249,7 +250,10 @@ public final class RestoreCommand implements Callable<Integer> {
                     entry -> {
                         if (entry.isKey()) {
                             route(entry, shares);
-                            progress.at("restored", sent, backup.keys());
+                            sentBytes += entry.size();
+                            if (progress.isDue()) {
+                                progress.bytes("restored", sentBytes, backup.bytes());
+                            }
                         }
                     });
         } finally {

@@ -5,6 +5,7 @@ import io.minidote.client.ExitCode;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
 import io.minidote.migration.load.OutputFile;
+import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -121,7 +122,12 @@ public final class ExportCommand implements Callable<Integer> {
     private void write(Path file, PrintWriter report) throws IOException {
         try (var output = new OutputFile(file);
                 var shards = Shards.reach(target, oneShard, Duration.ofMinutes(1))) {
-            var joined = new JoinedRdb(output, server, report);
+            var joined =
+                    new JoinedRdb(
+                            output,
+                            server,
+                            report,
+                            new Progress(report, spec.commandLine().getErr()));
             for (var shard : shards.all()) {
                 joined.append(shard.connection());
             }

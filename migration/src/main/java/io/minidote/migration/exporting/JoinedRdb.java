@@ -4,6 +4,7 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.RespConnection;
 import io.minidote.doors.redis.rdb.Crc64;
 import io.minidote.migration.backup.BackupFile;
+import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -27,17 +28,20 @@ final class JoinedRdb {
     private final CheckedOutputStream file;
     private final String dialect;
     private final PrintWriter report;
+    private final Progress progress;
 
     /// The reported search indexes and aliases. Every shard has all of them.
     private final Set<List<String>> indexes = new HashSet<>();
 
     private List<String> libraries = List.of();
     private boolean hasHeader;
+    private long bytes;
 
     long keys;
     long omitted;
 
-    JoinedRdb(OutputStream file, String dialect, PrintWriter report) {
+    JoinedRdb(OutputStream file, String dialect, PrintWriter report, Progress progress) {
+        this.progress = progress;
         this.file = new CheckedOutputStream(file, new Crc64());
         this.dialect = dialect;
         this.report = report;
@@ -52,6 +56,10 @@ final class JoinedRdb {
         for (; !reply.getFirst().equals("end"); reply = receive(shard)) {
             if (reply.getFirst().equals("data")) {
                 unwritten += reply.get(1);
+                bytes += reply.get(1).length();
+                if (progress.isDue()) {
+                    progress.bytes("exported", bytes, 0);
+                }
                 var to = unwritten.length() - FOOTER;
                 if (to > from) {
                     file.write(unwritten.getBytes(StandardCharsets.ISO_8859_1), from, to - from);

@@ -138,6 +138,13 @@ final class FileImport {
                     new CheckedInputStream(
                             Channels.newInputStream(file.channel().position(0)), checksum);
             var in = new RdbInput(bytes, file.size(), destination.progress::omit);
+            var before =
+                    files.stream()
+                            .takeWhile(each -> !each.equals(file))
+                            .mapToLong(SourceFile::size)
+                            .sum();
+            destination.progress.follow(
+                    () -> before + in.position(), files.stream().mapToLong(SourceFile::size).sum());
             try {
                 read(
                         in,

@@ -324,6 +324,8 @@ final class PsyncImport {
             throw source.refusal("a snapshot", size.substring(1));
         }
         var start = in.position();
+        progress.follow(
+                () -> in.position() - start, Bytes.of(size.replace("$", "")).integer().orElse(0));
         var file = new RdbFile(in, destination.capacity.sizes());
         var phase =
                 destination instanceof Loader loader && loader.existing() == Load.Existing.REPLACE

@@ -27,7 +27,7 @@ record Router(List<SlotOwner> shards, List<Limits> limits) {
                             new Limits(
                                     Capacity.USUAL,
                                     16,
-                                    new Room("", "", Room.UNKNOWN, Room.UNKNOWN))));
+                                    new Room("", "", Room.UNKNOWN, 0, Room.UNKNOWN))));
 
     public static Router of(List<TargetNode> nodes) {
         return new Router(

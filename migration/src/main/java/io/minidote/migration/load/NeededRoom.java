@@ -34,7 +34,7 @@ public final class NeededRoom {
 
     /// The reason why an empty node can't hold the data.
     public Optional<String> excess(Room room) {
-        if (memory() > room.memory()) {
+        if (!room.holds(memory())) {
             return need(
                     memory(), "of memory, and memory.max allows %,d at %s", room.memory(), room);
         }

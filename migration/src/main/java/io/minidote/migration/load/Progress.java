@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /// Tells the user about long work on data, and counts the items of an import.
 public final class Progress {
@@ -29,6 +31,11 @@ public final class Progress {
     /// The expected keys and commands; 0 while no share is shown.
     private long total;
 
+    /// The bytes that were read, and their total or 0; null if the source is no sequence of bytes.
+    private @Nullable LongSupplier position;
+
+    private long size;
+
     public Progress(PrintWriter out, PrintWriter err) {
         this.out = out;
         this.err = err;
@@ -45,9 +52,18 @@ public final class Progress {
     /// Begins to count.
     public void expect(long items) {
         total = items;
+        position = null;
         keys = 0;
         expired = 0;
         commands = 0;
+    }
+
+    /// Shows the progress by bytes, until the next [#expect].
+    ///
+    /// @param all 0 if it is unknown
+    public void follow(LongSupplier read, long all) {
+        position = read;
+        size = all;
     }
 
     public void count(Item item) {
@@ -58,21 +74,36 @@ public final class Progress {
             expired += data.expires() != Item.NEVER && data.expires() <= began ? 1 : 0;
         }
         if (total > 0 && (item.continues() || (keys + commands) % 64 == 0) && isDue()) {
-            note("read %s: %d %%", counts(), percent(keys + commands, total));
+            var share = percent(keys + commands - 1, total) + " % of the keys";
+            if (position != null) {
+                share = amount(position.getAsLong(), size) + (size == 0 ? ", " + share : "");
+            }
+            note("read %s: %s", counts(), share);
         }
     }
 
-    /// Reports the share of the keys that are done, once a second.
+    /// Reports the bytes that are done.
     ///
     /// @param work the participle in the message, such as `saved`
-    public void at(String work, long done, long all) {
-        if (isDue()) {
-            note("%s %,d of %,d keys (%d %%)", work, done, all, percent(done, all));
-        }
+    /// @param all 0 if it is unknown
+    public void bytes(String work, long done, long all) {
+        note("%s %s", work, amount(done, all));
     }
 
+    private static String amount(long done, long all) {
+        return all == 0
+                ? String.format(Locale.ROOT, "%,d MiB", done >> 20)
+                : String.format(
+                        Locale.ROOT,
+                        "%,d of %,d MiB (%d %%)",
+                        done >> 20,
+                        all >> 20,
+                        percent(done, all));
+    }
+
+    /// Work that reports progress has not ended.
     private static long percent(long done, long all) {
-        return all == 0 ? 100 : Math.min(100, 100 * done / all);
+        return Math.min(99, 100 * done / all);
     }
 
     /// True once a second.

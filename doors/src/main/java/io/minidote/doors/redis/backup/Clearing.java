@@ -5,12 +5,14 @@ import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlyMap;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.crdt.dots.Sums;
 import io.minidote.crdt.pieces.Piece;
@@ -20,6 +22,7 @@ import io.minidote.replica.RefusalCode;
 import io.minidote.replica.Writing;
 import java.math.BigInteger;
 import java.util.List;
+import java.util.stream.StreamSupport;
 
 /// Empties the objects at a key so that they can take any value again, also those that DEL refuses.
 ///
@@ -97,7 +100,11 @@ final class Clearing {
             case TwoPhaseSet set -> set.exists() || set.removed().size() > 0;
             case RecursiveResetMap map ->
                     !map.onlyStrings()
-                            && map.names().stream().anyMatch(field -> bans(map.get(field)));
+                            && StreamSupport.stream(map.unsortedNames().spliterator(), false)
+                                    .filter(field ->
+                                            field.type() != StringValue.TYPE
+                                                    && field.type() != Expiry.TYPE)
+                                    .anyMatch(field -> bans(map.get(field)));
             default -> false;
         };
     }
@@ -109,9 +116,11 @@ final class Clearing {
         switch (state) {
             case TwoPhaseSet _ -> {}
             case GrowOnlyMap map ->
-                    map.names().forEach(field -> empty(Piece.inside(path, field), map.get(field)));
+                    map.unsortedNames()
+                            .forEach(field -> empty(Piece.inside(path, field), map.get(field)));
             case RecursiveResetMap map when path.size() > 1 || bans(map) ->
-                    map.names().forEach(field -> empty(Piece.inside(path, field), map.get(field)));
+                    map.unsortedNames()
+                            .forEach(field -> empty(Piece.inside(path, field), map.get(field)));
             default -> path.getLast().type().reset().ifPresent(reset -> reset(path, reset));
         }
     }

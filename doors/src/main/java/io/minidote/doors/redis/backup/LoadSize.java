@@ -6,15 +6,16 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.Prepared;
+import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.doors.redis.data.Arrivals;
 import io.minidote.doors.redis.rdb.Item;
-import io.minidote.doors.redis.rdb.RdbValue;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
@@ -47,6 +48,9 @@ public final class LoadSize {
     /// The objects of the latest key, which further portions may continue.
     private final Map<Key<?, ?, ?>, Crdt<?, ?, ?>> open = new LinkedHashMap<>();
 
+    /// The weight in [#open] that was measured before.
+    private long carried;
+
     private Dot next = UPDATE;
 
     /// Adds the data of one MINIDOTE.IMPORT.
@@ -55,15 +59,42 @@ public final class LoadSize {
     public boolean add(Bytes bucket, Bytes key, long expires, Portion portion) {
         if (!portion.continues()) {
             endKey();
+        } else {
+            dropIfLarge(bucket, key);
         }
-        for (var piece : portion.pieces()) {
-            for (var change : piece.changes(Pieces.Target.ANY)) {
+        for (var piece : portion.joinedPieces()) {
+
+            for (var change : piece.changes(new Pieces.Target(Upgrade.LEVEL, -1))) {
                 if (!apply(bucket, key, change)) {
                     return false;
                 }
             }
         }
         return expires == 0 || expire(bucket, key, expires);
+    }
+
+    /// Measures and drops the content of a large key so far. Later pieces of a stream need its
+    /// groups.
+    private void dropIfLarge(Bytes bucket, Bytes key) {
+        if (openWeight() - carried < BATCH_BYTES) {
+            return;
+        }
+        var groups = state(new Key<>(bucket, key, EntryStream.TYPE)).groupNames();
+        endKey();
+        endBatch();
+        for (var group : groups) {
+            apply(
+                    bucket,
+                    key,
+                    new Field<>(Bytes.EMPTY, EntryStream.TYPE)
+                            .change(new StreamOperation.RestoreGroup(group)));
+        }
+        carried = openWeight();
+        measured -= carried;
+    }
+
+    private long openWeight() {
+        return open.values().stream().mapToLong(Crdt::weight).sum();
     }
 
     private boolean expire(Bytes bucket, Bytes key, long expires) {
@@ -83,12 +114,8 @@ public final class LoadSize {
         }
         if (!continues) {
             endKey();
-        } else if (RdbValue.Kind.of(piece).compareTo(RdbValue.Kind.ENTRIES) <= 0) {
-            var weight = open.values().stream().mapToLong(Crdt::weight).sum();
-            if (weight >= BATCH_BYTES) {
-                endKey();
-                endBatch();
-            }
+        } else {
+            dropIfLarge(Bytes.of(database), key);
         }
         var bucket = Bytes.of(database);
         Arrivals.fromRedis(piece, new Pieces.Target(Upgrade.LEVEL, now))
@@ -123,6 +150,7 @@ public final class LoadSize {
     private void endKey() {
         open.keySet().forEach(key -> put(key));
         open.clear();
+        carried = 0;
         next = UPDATE;
         if (batch.weight() >= BATCH_BYTES) {
             endBatch();

@@ -4,14 +4,18 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.base.Iterators;
 import io.minidote.codec.Seal;
 import io.minidote.crdt.BoundedCounter;
+import io.minidote.crdt.Pieces;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.data.Payload;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,15 +32,25 @@ public record Portion(boolean continues, List<Piece> pieces) {
     private static final byte MARK = 'P';
 
     /// The writer carries out a portion of this size in a few milliseconds.
-    private static final long USUAL_BYTES = 1 << 20;
+    private static final long USUAL_BYTES = 256 << 10;
 
-    /// The whole value of a key. A `counter_b` comes first, because the start of a key decides its
-    /// value.
+    /// The whole value of a small key.
     public static Portion of(List<Payload.Item<?, ?, ?>> items) {
         var pieces = new ArrayList<Piece>();
-        items.forEach(item -> item.describe(pieces::add));
-        pieces.sort(Comparator.comparing(piece -> piece.type() != BoundedCounter.TYPE));
+        pieces(items).forEachRemaining(pieces::add);
         return new Portion(false, pieces);
+    }
+
+    /// The value of any key, [#divided]. Each portion is made when it is requested.
+    public static Iterator<Portion> of(List<Payload.Item<?, ?, ?>> items, long name, long most) {
+        return divide(false, pieces(items), name, most);
+    }
+
+    /// A `counter_b` comes first, because the start of a key decides its value.
+    private static Iterator<Piece> pieces(List<Payload.Item<?, ?, ?>> items) {
+        var sorted = new ArrayList<>(items);
+        sorted.sort(Comparator.comparing(item -> item.type() != BoundedCounter.TYPE));
+        return Iterators.flatMap(sorted.iterator(), Payload.Item::pieces);
     }
 
     /// Whether data is that of [#write], so that further portions of its key may follow.
@@ -97,24 +111,51 @@ public record Portion(boolean continues, List<Piece> pieces) {
     /// @param name the bytes of bucket and key, which a transaction repeats for each piece
     /// @param most the maximum size; only a portion with one indivisible piece exceeds it
     public List<Portion> divided(long name, long most) {
-        var usual = Math.min(USUAL_BYTES, most / 2);
         var portions = new ArrayList<Portion>();
-        var open = new ArrayList<Piece>();
-        var bytes = 0L;
-        for (var whole : pieces) {
-            var staysWhole = whole.type() == StringValue.TYPE && name + whole.bytes() <= most;
-            for (var piece : staysWhole ? List.of(whole) : whole.divided(usual - name)) {
-                var more = name + piece.bytes();
-                if (!open.isEmpty() && bytes + more > usual) {
-                    portions.add(new Portion(continues || !portions.isEmpty(), open));
-                    open = new ArrayList<>();
-                    bytes = 0;
-                }
-                open.add(piece);
-                bytes += more;
+        divide(continues, pieces.iterator(), name, most).forEachRemaining(portions::add);
+        return portions;
+    }
+
+    private static Iterator<Portion> divide(
+            boolean continues, Iterator<Piece> pieces, long name, long most) {
+        var usual = Math.min(USUAL_BYTES, most / 2);
+        var small =
+                Iterators.flatMap(
+                        pieces,
+                        whole ->
+                                whole.divided(
+                                        (whole.type() == StringValue.TYPE
+                                                                && name + whole.bytes() <= most
+                                                        ? most
+                                                        : usual)
+                                                - name));
+        var batches = Iterators.batches(small, piece -> name + piece.bytes(), usual);
+        var first = new Portion(continues, batches.hasNext() ? batches.next() : List.of());
+        return Iterators.concat(
+                List.of(first).iterator(),
+                Iterators.map(batches, batch -> new Portion(true, batch)));
+    }
+
+    /// Its pieces, with the strings of a hash joined into a first one. These then share one dot and
+    /// one edit of the tree.
+    List<Piece> joinedPieces() {
+        var fields = new ArrayList<Bytes>();
+        var joined = new ArrayList<Piece>();
+        for (var piece : pieces) {
+            if (piece.path().size() == 2
+                    && piece.path().getFirst().type() == RecursiveResetMap.TYPE
+                    && piece.type() == StringValue.TYPE
+                    && piece.verb() == Pieces.Verb.ASSIGN) {
+                fields.add(piece.path().getLast().key());
+                fields.add(piece.words().getFirst());
+            } else {
+                joined.add(piece);
             }
         }
-        portions.add(new Portion(continues || !portions.isEmpty(), open));
-        return portions;
+        if (!fields.isEmpty()) {
+            joined.addFirst(
+                    new Piece(Piece.root(RecursiveResetMap.TYPE), Pieces.Verb.FIELDS, fields));
+        }
+        return joined;
     }
 }

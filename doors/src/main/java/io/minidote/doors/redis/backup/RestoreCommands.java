@@ -101,6 +101,7 @@ public final class RestoreCommands {
     /// Each portion sets the expiry, so a key that expires between two portions leaves no rest.
     private static Answer restore(
             Writing writing, Bytes bucket, Bytes key, long due, Portion portion) {
+        writing.conditions().markAsLoad();
         if (!portion.continues()) {
             var wins =
                     portion.pieces().stream().anyMatch(piece -> piece.type() == TwoPhaseSet.TYPE);
@@ -113,7 +114,7 @@ public final class RestoreCommands {
         }
         var isOver = due > 0 && due <= writing.time().millis();
         var answer = Answer.OK;
-        for (var piece : portion.pieces()) {
+        for (var piece : portion.joinedPieces()) {
             if (piece.type() == BoundedCounter.TYPE
                     || isOver && piece.path().getFirst().type().reset().isPresent()) {
                 continue;
@@ -142,6 +143,7 @@ public final class RestoreCommands {
                                     piece.words().size(),
                                     Errors.shortened(piece.words().toString())));
         }
-        return Arrivals.run(writing, bucket, key, piece.changes(Pieces.Target.ANY));
+        return Arrivals.run(
+                writing, bucket, key, piece.changes(new Pieces.Target(writing.level(), -1)));
     }
 }

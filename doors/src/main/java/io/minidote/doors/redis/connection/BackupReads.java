@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.codec.ClockText;
 import io.minidote.crdt.BoundedCounter;
@@ -8,6 +9,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.pieces.Description;
 import io.minidote.doors.redis.backup.Portion;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.DoorContext;
@@ -42,8 +44,15 @@ public final class BackupReads {
 
     private static final int REPLY_ENTRIES = 1_000;
 
-    /// With PARTS, a key of more than this weight is divided.
+    /// With PARTS, a longer string is divided.
     private static final long LARGEST_WHOLE = 8 << 20;
+
+    /// Estimates for the progress: a lighter key is a record of its data and this overhead; a word
+    /// has its own.
+    private static final long LARGEST_RECORD = 4 << 10;
+
+    private static final long RECORD_OVERHEAD = 48;
+    private static final long WORD_OVERHEAD = 10;
 
     /// The bytes of a request or transaction that are not available to its portion.
     private static final int HEADER_BYTES = 512;
@@ -93,6 +102,7 @@ public final class BackupReads {
             case "PATTERNS" -> patterns(open == null ? client.replica().view() : open.view);
             case "BEGIN" -> begin(request, client.replica().view());
             case "NEXT" -> open == null ? NONE_OPEN : open.next();
+            case "PROGRESS" -> open == null ? NONE_OPEN : open.progress();
             case "END" -> end() ? Answer.OK : NONE_OPEN;
             default -> Errors.SYNTAX;
         };
@@ -171,6 +181,11 @@ public final class BackupReads {
         /// The data of [#key] that has not been exported.
         private Iterator<Bytes> data = Collections.emptyIterator();
 
+        /// The estimated memory of the exported data, and of the rest of [#key].
+        private long exported;
+
+        private long rest;
+
         Moment(View view, String form, long largest) {
             this.view = view;
             this.form = form;
@@ -193,6 +208,11 @@ public final class BackupReads {
                     Answer.number(keys));
         }
 
+        Answer progress() {
+            var total = view.objects().weight();
+            return Answer.many(Answer.number(Math.min(exported, total)), Answer.number(total));
+        }
+
         Answer next() {
             var found = new ArrayList<Answer>();
             var bytes = 0L;
@@ -211,6 +231,8 @@ public final class BackupReads {
 
         /// @return false after the last key
         private boolean nextKey() {
+            exported += rest;
+            rest = 0;
             while (waiting.isEmpty()) {
                 if (place == 0) {
                     if (!others.hasNext()) {
@@ -245,13 +267,27 @@ public final class BackupReads {
 
         private Iterator<Bytes> data(List<DataType<?, ?, ?>> types) {
             var items = types.stream().<Payload.Item<?, ?, ?>>map(type -> item(type)).toList();
-            if (form.equals("PARTS") && items.stream().mapToLong(Moment::size).sum() > largest) {
-                return Portion.of(items).divided(0, largest).stream()
-                        .map(Portion::write)
-                        .iterator();
+            var size = items.stream().mapToLong(Moment::size).sum();
+            if (form.equals("PARTS") && size > Math.min(largest, Description.PIECE_WEIGHT)) {
+                rest = size;
+                return Iterators.map(Portion.of(items, 0, largest), this::write);
             }
             var values = items.stream().<Payload.Item<?, ?, ?>>map(item -> value(item)).toList();
-            return List.of(Payload.write(values)).iterator();
+            var payload = Payload.write(values);
+            exported +=
+                    size > LARGEST_RECORD
+                            ? size
+                            : key.length() + payload.length() + RECORD_OVERHEAD;
+            return List.of(payload).iterator();
+        }
+
+        private Bytes write(Portion portion) {
+            var bytes = portion.write();
+            var words = portion.pieces().stream().mapToLong(piece -> piece.words().size()).sum();
+            var weight = Math.min(rest, bytes.length() + WORD_OVERHEAD * words);
+            exported += weight;
+            rest -= weight;
+            return bytes;
         }
 
         /// An edit can make a string much longer than its weight.

@@ -191,7 +191,7 @@ public final class ControlCommands {
 
     public static final Command EXPORT =
             MINIDOTE.talk(
-                    "minidote.export BEGIN|NEXT|END|LIMITS|PATTERNS [PARTS|KEYS]",
+                    "minidote.export BEGIN|NEXT|END|LIMITS|PATTERNS|PROGRESS [PARTS|KEYS]",
                     Command.Manner.SAVES,
                     "Returns all data of one moment, for `minidote backup`. BEGIN answers the clock of"
                             + " that moment and the number of keys. Each NEXT answers entries:"
@@ -200,7 +200,8 @@ public final class ControlCommands {
                             + " key has several entries. After BEGIN KEYS the data only lists the rights of a counter_b."
                             + " LIMITS answers the largest argument and part of an import, whether all members are"
                             + " upgraded, and whether the user has every right."
-                            + " PATTERNS answers the bucket and text of each pattern of strong keys.",
+                            + " PATTERNS answers the bucket and text of each pattern of strong keys."
+                            + " PROGRESS estimates the memory of the exported data and of all data, in bytes.",
                     (connection, request) -> connection.exports().answer(request),
                     Trait.EXPORTS,
                     Fact.categories("read"),

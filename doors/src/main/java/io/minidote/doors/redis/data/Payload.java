@@ -19,9 +19,9 @@ import io.minidote.crdt.pieces.Description;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.execution.Draft;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// The content of a key as bytes for a client: a checksum, the version, and each object in its
 /// usual encoding. Each object is created anew from its value, so equal values give equal bytes at
@@ -75,8 +75,8 @@ public final class Payload {
             return Description.copy(type, state, 0).flatMap(operations -> of(type, operations));
         }
 
-        public void describe(Consumer<Piece> pieces) {
-            Description.of(type, state, pieces);
+        public Iterator<Piece> pieces() {
+            return Description.of(type, state);
         }
 
         private void write(CausalWriter out) {

@@ -85,6 +85,7 @@ public final class ImportBatch {
             return Optional.empty();
         }
         writing.conditions().forbidEviction();
+        writing.conditions().markAsLoad();
         return Optional.of(new ImportBatch(writing, request, position));
     }
 

@@ -95,11 +95,7 @@ public final class ValueDigest {
         switch (object) {
             case StringValue string -> string(string.value());
             case HyperLogLog log -> registers(log.registers());
-            case Sequence list -> {
-                for (var at = 0L; at < list.size(); at += PAGE) {
-                    list.slice(at, Math.min(at + PAGE, list.size())).forEach(this::listed);
-                }
-            }
+            case Sequence list -> list.view().forEach(this::listed);
             case AddWinsSet set ->
                     walk(place ->
                             set.members().walk(place, PAGE, member -> element("member", member)));
@@ -121,7 +117,7 @@ public final class ValueDigest {
             case EntryStream stream -> stream(stream);
             default -> {
                 if (RedisTypes.of(type).isPresent()) {
-                    Description.of(type, object, this::add);
+                    Description.of(type, object).forEachRemaining(this::add);
                 } else {
                     element("other");
                 }

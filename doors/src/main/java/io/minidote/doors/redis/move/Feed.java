@@ -2,6 +2,7 @@ package io.minidote.doors.redis.move;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
 import io.minidote.clock.VectorClock;
 import io.minidote.doors.redis.export.KeyChanges;
 import io.minidote.replica.ReplicaAccess;
@@ -10,6 +11,7 @@ import io.minidote.state.Location;
 import io.minidote.state.View;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
@@ -237,13 +239,19 @@ final class Feed implements AutoCloseable {
         }
         sentKeys++;
         var whole = MovedKeys.whole(changes.view(), at, plan.most());
+        var first = new ArrayList<Cargo>();
         if (stale.remove(at) || large.remove(at)) {
-            whole.addFirst(new Cargo(Cargo.Kind.EMPTY, at, 0, List.of()));
+            first.add(new Cargo(Cargo.Kind.EMPTY, at, 0, List.of()));
         }
-        if (whole.stream().mapToLong(Cargo::bytes).sum() >= LARGE) {
+        var bytes = 0L;
+        while (bytes < LARGE && whole.hasNext()) {
+            first.add(whole.next());
+            bytes += first.getLast().bytes();
+        }
+        if (bytes >= LARGE) {
             large.add(at);
         }
-        return whole.iterator();
+        return Iterators.concat(first.iterator(), whole);
     }
 
     /// Concurrent values take transactions of their own, which are repeated after an interruption.

@@ -20,7 +20,6 @@ import io.minidote.replica.Response;
 import io.minidote.state.Location;
 import io.minidote.state.Move;
 import io.minidote.state.MoveFact;
-import io.minidote.state.View;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -306,7 +305,7 @@ final class Landing {
                 if (MovedKeys.size(replica.view(), at) >= Feed.LARGE) {
                     load.add(new Cargo(Cargo.Kind.EMPTY, at, 0, List.of()));
                 }
-                load.addAll(MovedKeys.whole(View.EMPTY, at, Feed.LARGE));
+                load.add(MovedKeys.deletion(at));
             }
             left = run(load, (_, _) -> {});
             if (!left.isEmpty()) {

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.move;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.StringValue;
@@ -16,6 +17,7 @@ import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
@@ -67,30 +69,38 @@ final class MovedKeys {
         return Lifetimes.due(context, at.bucket(), at.key()).orElse(0);
     }
 
-    /// The cargo that gives a key its value in a view, or deletes it.
+    /// The cargo that deletes a key.
+    static Cargo deletion(Location at) {
+        return cargo(at, 0, new Portion(false, List.of())).next();
+    }
+
+    /// The cargo that gives a key its value in a view, or deletes it. Each item is made when it is
+    /// requested.
     ///
     /// @param most the maximum size of a portion
-    static List<Cargo> whole(View view, Location at, long most) {
+    static Iterator<Cargo> whole(View view, Location at, long most) {
         var found = view.find(at.bucket(), at.key());
         var items = new ArrayList<Payload.Item<?, ?, ?>>();
         found.types().forEach(type -> items.add(item(view, at, type)));
         var due = items.isEmpty() ? 0 : due(view, at);
-        var pieces = Portion.of(items).pieces();
+        var portions = Portion.of(items, at.bucket().length() + at.key().length(), most);
+        return Iterators.concat(
+                Iterators.flatMap(portions, portion -> cargo(at, due, portion)),
+                RemovedElements.of(view, at, most));
+    }
+
+    private static Iterator<Cargo> cargo(Location at, long due, Portion portion) {
+        var pieces = portion.pieces();
         var first =
                 pieces.stream().map(each -> each.isConcurrent() ? each.singles().getFirst() : each);
-        var parts =
-                new Portion(false, first.toList())
-                        .divided(at.bucket().length() + at.key().length(), most);
-        var all = new ArrayList<Cargo>(1);
-        parts.forEach(
-                part -> all.add(new Cargo(Cargo.Kind.PORTION, at, due, List.of(part.write()))));
-        all.addAll(RemovedElements.of(view, at, most));
+        var data = new Portion(portion.continues(), first.toList()).write();
+        var all = new ArrayList<>(List.of(new Cargo(Cargo.Kind.PORTION, at, due, List.of(data))));
         for (var piece : pieces) {
             if (piece.isConcurrent()) {
                 all.add(new Cargo(Cargo.Kind.CONCURRENT, at, due, singles(piece)));
             }
         }
-        return all;
+        return all.iterator();
     }
 
     private static List<Bytes> singles(Piece piece) {

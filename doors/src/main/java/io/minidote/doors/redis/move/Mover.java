@@ -69,10 +69,9 @@ final class Mover {
                 case "DELETE" ->
                         put(
                                 request,
-                                MovedKeys.whole(
-                                        View.EMPTY,
-                                        new Location(request.word(3), request.word(4)),
-                                        Feed.LARGE));
+                                List.of(
+                                        MovedKeys.deletion(
+                                                new Location(request.word(3), request.word(4)))));
                 case "NEXT" -> next(request);
                 case "DROP" -> drop();
                 case "APPLY" -> apply(request);
@@ -207,7 +206,7 @@ final class Mover {
                         key -> {
                             var out = new ByteWriter();
                             MovedKeys.whole(view, new Location(bucket, key), most)
-                                    .forEach(cargo -> cargo.write(out));
+                                    .forEachRemaining(cargo -> cargo.write(out));
                             found.addAll(List.of(bucket, key, out.toBytes()));
                         });
             }

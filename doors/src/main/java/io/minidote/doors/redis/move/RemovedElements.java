@@ -3,20 +3,25 @@ package io.minidote.doors.redis.move;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlyMap;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
+import io.minidote.crdt.pieces.Description;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.replica.Writing;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
-import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 
 /// The elements that each `set_2p` at a key has removed for ever. Its value, and so its pieces,
 /// lack them.
@@ -31,36 +36,43 @@ final class RemovedElements {
     }
 
     /// @param most the maximum size of a cargo
-    static List<Cargo> of(View view, Location at, long most) {
-        var all = new ArrayList<Cargo>(0);
-        Consumer<Piece> add =
-                whole -> {
-                    for (var piece : whole.divided(most / 4)) {
-                        var out = new ByteWriter();
-                        piece.write(out);
-                        all.add(new Cargo(Cargo.Kind.BAN, at, 0, List.of(out.toBytes())));
-                    }
-                };
+    static Iterator<Cargo> of(View view, Location at, long most) {
         var found = view.find(at.bucket(), at.key());
-        find(Piece.root(TwoPhaseSet.TYPE), found.get(TwoPhaseSet.TYPE), add);
-        find(Piece.root(GrowOnlyMap.TYPE), found.get(GrowOnlyMap.TYPE), add);
-        find(Piece.root(RecursiveResetMap.TYPE), found.get(RecursiveResetMap.TYPE), add);
-        return all;
+        var types =
+                List.<DataType<?, ?, ?>>of(
+                        TwoPhaseSet.TYPE, GrowOnlyMap.TYPE, RecursiveResetMap.TYPE);
+        var pieces =
+                Iterators.flatMap(
+                        types.iterator(), type -> find(Piece.root(type), found.get(type)));
+        return Iterators.map(
+                Iterators.flatMap(pieces, piece -> piece.divided(most / 4)),
+                piece -> {
+                    var out = new ByteWriter();
+                    piece.write(out);
+                    return new Cargo(Cargo.Kind.BAN, at, 0, List.of(out.toBytes()));
+                });
     }
 
-    private static void find(List<Field<?, ?, ?>> path, Crdt<?, ?, ?> state, Consumer<Piece> add) {
-        switch (state) {
-            case TwoPhaseSet set when set.removed().size() > 0 -> {
-                var elements = new ArrayList<Bytes>();
-                set.removed().forEach((element, _) -> elements.add(element));
-                add.accept(new Piece(path, Pieces.Verb.ADD, elements));
-            }
+    private static Iterator<Piece> find(List<Field<?, ?, ?>> path, Crdt<?, ?, ?> state) {
+        return switch (state) {
+            case TwoPhaseSet set when set.removed().size() > 0 ->
+                    Iterators.map(
+                            Iterators.batches(
+                                    set.removed().keys(), Bytes::weight, Description.PIECE_WEIGHT),
+                            elements -> new Piece(path, Pieces.Verb.ADD, elements));
             case GrowOnlyMap map ->
-                    map.names().forEach(it -> find(Piece.inside(path, it), map.get(it), add));
+                    Iterators.flatMap(
+                            map.unsortedNames().iterator(),
+                            it -> find(Piece.inside(path, it), map.get(it)));
             case RecursiveResetMap map when !map.onlyStrings() ->
-                    map.names().forEach(it -> find(Piece.inside(path, it), map.get(it), add));
-            default -> {}
-        }
+                    Iterators.flatMap(
+                            map.unsortedNames().iterator(),
+                            it ->
+                                    it.type() == StringValue.TYPE || it.type() == Expiry.TYPE
+                                            ? Collections.<Piece>emptyIterator()
+                                            : find(Piece.inside(path, it), map.get(it)));
+            default -> Collections.emptyIterator();
+        };
     }
 
     /// Only a present element can be removed. The set refuses to add one that it has banned

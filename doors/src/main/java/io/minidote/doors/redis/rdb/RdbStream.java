@@ -1,5 +1,8 @@
 package io.minidote.doors.redis.rdb;
 
+import io.minidote.base.ByteReader;
+import io.minidote.base.ByteTree;
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
@@ -8,10 +11,8 @@ import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.rdb.RdbValue.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
-import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Set;
 
@@ -30,14 +31,16 @@ final class RdbStream {
 
     private static final long SAME_FIELDS = 2;
 
-    private record Delivery(long millis, long count) {}
-
     private final RdbInput in;
     private final RdbValue value;
     private final int type;
     private StreamId previous = StreamId.ZERO;
     private StreamId firstId = StreamId.ZERO;
     private long entries;
+
+    /// Time and count of the deliveries that have no consumer yet, by id.
+    private ByteTree deliveries = ByteTree.EMPTY;
+
     private final Set<Bytes> reserved = new HashSet<>();
 
     RdbStream(RdbInput in, RdbValue value, int type) {
@@ -126,39 +129,42 @@ final class RdbStream {
                                 ? entries
                                 : last.compareTo(firstId) < 0 ? 0 : last.equals(firstId) ? 1 : -1;
         value.add(Kind.GROUP, group, word(last), Bytes.of(read));
-        var deliveries = new HashMap<StreamId, Delivery>();
+
         for (var left = in.count(); left > 0; left--) {
             FreeHeap.toGrow(deliveries.size());
-            deliveries.put(rawId(), new Delivery(in.fixed(8), in.number()));
+            var id = rawId();
+            var delivery = new ByteWriter();
+            delivery.writeVarint(in.fixed(8));
+            delivery.writeVarint(in.number());
+            deliveries = deliveries.with(id.millis(), Bytes.of(id.sequence()), delivery.toBytes());
         }
         for (var consumers = in.count(); consumers > 0; consumers--) {
             var consumer = value.word();
             value.add(Kind.CONSUMER, group, consumer);
             in.skip(type >= WITH_ACTIVE_TIME ? 16 : 8);
             in.omit("the idle times of the consumers of streams; pending entries keep theirs");
-            readPending(group, consumer, deliveries);
+            readPending(group, consumer);
         }
         if (type >= WITH_RELEASED) {
-            readPending(group, Bytes.EMPTY, deliveries);
+            readPending(group, Bytes.EMPTY);
         }
         in.require(deliveries.isEmpty(), "a pending entry has no consumer");
     }
 
-    private void readPending(Bytes group, Bytes consumer, Map<StreamId, Delivery> deliveries)
-            throws IOException {
+    private void readPending(Bytes group, Bytes consumer) throws IOException {
         for (var left = in.count(); left > 0; left--) {
             var id = rawId();
-            var delivery = deliveries.remove(id);
-            if (delivery == null) {
-                throw in.bad("a consumer has an entry that is not pending");
-            }
+            var at = deliveries.seek(id.millis(), Bytes.of(id.sequence()));
+            in.require(at.isFound(), "a consumer has an entry that is not pending");
+            var delivery = new ByteReader(at.value());
+            deliveries = deliveries.remove(at.rank(), at.rank() + 1);
             value.add(
                     Kind.PENDING,
                     group,
                     consumer,
                     word(id),
-                    Bytes.of(delivery.millis()),
-                    Bytes.of(delivery.count()));
+                    Bytes.of(delivery.readVarint()),
+                    Bytes.of(delivery.readVarint()));
         }
     }
 

@@ -135,8 +135,6 @@ public final class ListKeys extends RedisType<Sequence, Sequence.Operation, Effe
     }
 
     private static void forEach(Sequence list, long from, Consumer<Bytes> action) {
-        for (var at = from; at < list.size(); at += PAGE) {
-            list.slice(at, Math.min(at + PAGE, list.size())).forEach(action);
-        }
+        list.view().listIterator(Math.toIntExact(from)).forEachRemaining(action);
     }
 }

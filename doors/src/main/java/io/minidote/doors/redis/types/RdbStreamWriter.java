@@ -142,9 +142,8 @@ public final class RdbStreamWriter {
         for (var consumer : consumers) {
             out.string(consumer);
             out.littleEndian(group.seen(consumer));
-            var owned = group.owned(consumer, StreamId.ZERO, Integer.MAX_VALUE);
-            out.number(owned.size());
-            owned.forEach(id -> rawId(id, out));
+            out.number(group.countOwned(consumer));
+            group.pending().of(consumer, StreamId.ZERO).forEach(each -> rawId(each.id(), out));
         }
     }
 

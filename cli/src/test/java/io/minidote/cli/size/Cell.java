@@ -1,0 +1,335 @@
+package io.minidote.cli.size;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.client.Reply;
+import io.minidote.crdt.DataTypes;
+import io.minidote.doors.redis.types.RedisTypes;
+import io.minidote.local.Folders;
+import io.minidote.local.NodePlace;
+import io.minidote.local.NodeProcess;
+import io.minidote.shard.Slots;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+
+/// One operation on a [FullNode], with the check of its result.
+record Cell(Operation operation, Victim victim) {
+
+    /// In the order of a run. Those from [#JOIN] on have two members.
+    enum Operation {
+        START,
+        SNAPSHOT,
+        BACKUP,
+        EXPORT,
+        RESHARDING,
+        JOIN,
+        COMPARISON,
+        RETURN,
+        MERGE,
+        DELETION
+    }
+
+    /// The node that is killed in the middle. It starts again, and the operation must still
+    /// succeed.
+    enum Victim {
+        NONE,
+        SOURCE,
+        TARGET
+    }
+
+    /// A copy is under way when this much of it has arrived.
+    private static final long SOME_BYTES = 8 << 20;
+
+    /// The time before a kill in an operation that shows no progress.
+    private static final Duration MOMENT = Duration.ofMillis(100);
+
+    static List<Cell> of(Operation operation) {
+        return Stream.of(Victim.values())
+                .filter(victim ->
+                        victim != Victim.TARGET || operation.compareTo(Operation.SNAPSHOT) > 0)
+                .map(victim -> new Cell(operation, victim))
+                .toList();
+    }
+
+    /// Whether the next cell can continue with the same nodes.
+    boolean keepsData() {
+        return operation != Operation.RESHARDING && operation != Operation.DELETION;
+    }
+
+    void run(FullNode full) throws Exception {
+        if (operation.compareTo(Operation.JOIN) > 0 && full.peer == null) {
+            new Cell(Operation.JOIN, Victim.NONE).join(full);
+        }
+        switch (operation) {
+            case START -> start(full);
+            case SNAPSHOT -> snapshot(full);
+            case BACKUP -> throughFile(full, "restore", full.values(), "backup");
+            case EXPORT ->
+                    throughFile(full, "import", ofRedis(full.values()), "export", "--for=redis");
+            case RESHARDING -> reshard(full);
+            case JOIN -> join(full);
+            case COMPARISON -> compare(full);
+            case RETURN -> comeBack(full);
+            case MERGE -> merge(full);
+            case DELETION -> delete(full);
+        }
+    }
+
+    /// The filling ends with `kill -9` and a start.
+    private void start(FullNode full) throws Exception {
+        if (victim != Victim.NONE) {
+            full.node.kill().start();
+            full.await(
+                    "the port",
+                    () ->
+                            !full.node
+                                    .probe("PING")
+                                    .equals(new Reply.Failure(NodeProcess.NOBODY_LISTENS)));
+            interrupt(full, full.node, Cell::afterAMoment);
+        }
+        assertThat(full.node.digest()).isEqualTo(full.digest);
+    }
+
+    private void snapshot(FullNode full) throws Exception {
+        if (victim != Victim.NONE) {
+            full.node.call("BGSAVE", "SCHEDULE");
+            interrupt(full, full.node, Cell::afterAMoment);
+        }
+        full.node.call("SAVE");
+        assertThat(full.node.kill().start().serving().digest()).isEqualTo(full.digest);
+        assertThat(full.node.log()).contains("wrote a snapshot").doesNotContain("passed over");
+    }
+
+    private static Map<String, Long> ofRedis(Map<String, Long> values) {
+        var kept = new TreeMap<>(values);
+        kept.keySet()
+                .removeIf(name -> RedisTypes.of(DataTypes.named(name).orElseThrow()).isEmpty());
+        return kept;
+    }
+
+    private void throughFile(
+            FullNode full, String reader, Map<String, Long> expected, String... writer)
+            throws Exception {
+        var folder = Files.createTempDirectory(full.folder, reader);
+        var file = folder.resolve("data").toString();
+        var write =
+                Stream.concat(Stream.of(writer), Stream.of("--at", full.node.address(), file))
+                        .toArray(String[]::new);
+        if (victim == Victim.SOURCE) {
+            interrupt(
+                    full,
+                    full.node,
+                    () ->
+                            Stream.of(folder.toFile().listFiles())
+                                    .anyMatch(each -> each.length() > 20_000),
+                    write);
+        }
+        full.run(write);
+        var target = full.another().start().serving();
+        var read = new String[] {reader, "--flush", "--at", target.address(), file};
+        if (victim == Victim.TARGET) {
+            interrupt(full, target, () -> target.usedMemory() > SOME_BYTES, read);
+        }
+        full.run(read);
+        assertThat(ValueSums.of(target)).isEqualTo(expected);
+        Folders.delete(folder);
+    }
+
+    private void reshard(FullNode full) throws Exception {
+        var expected = full.values();
+        var first = full.another();
+        var second = full.another();
+        var map = "--shard-map=s1@%s,s2@%s".formatted(first.address(), second.address());
+        first.start(map, "--shard-name=s1");
+        second.start(map, "--shard-name=s2").serving();
+        first.serving();
+        var move =
+                new String[] {
+                    "import",
+                    "redis://" + full.node.address(),
+                    "--at",
+                    first.address(),
+                    "--switch",
+                    "--max-pause",
+                    "8s",
+                    "--timeout",
+                    "300s"
+                };
+        var owner =
+                Slots.of(Bytes.of(full.firsts.getLast().key())) < Slots.COUNT / 2 ? first : second;
+        interrupt(full, owner, () -> owner.usedMemory() > SOME_BYTES, move);
+        full.run(move);
+        assertThat(ValueSums.of(first, second)).isEqualTo(expected);
+    }
+
+    private void join(FullNode full) throws Exception {
+        if (full.peer != null) {
+            full.startOver();
+        }
+        full.peer =
+                full.another().start("--join", NodePlace.HOST + ":" + full.node.place.peerPort());
+        awaitTransfer(full, 0);
+    }
+
+    private void compare(FullNode full) throws Exception {
+        var verify = new String[] {"verify", "--at", full.node.address()};
+        var began = Instant.now();
+        interrupt(full, full.peer, () -> Instant.now().isAfter(began.plusSeconds(1)), verify);
+        awaitUpdates(full);
+        full.run(verify);
+    }
+
+    private void comeBack(FullNode full) throws Exception {
+        var transfers = transfers(full);
+        full.peer.kill();
+        diverge(full, full.node, 1);
+        var before = full.peer.stateBytes();
+        full.peer.start();
+        awaitTransfer(full, before);
+        assertThat(transfers(full)).as("state transfers").isGreaterThan(transfers);
+    }
+
+    private void merge(FullNode full) throws Exception {
+        var transfers = transfers(full);
+        full.node.call("MINIDOTE.ADMIN", "cut", full.peer.place.name());
+        diverge(full, full.node, 2);
+        diverge(full, full.peer, 3);
+        var before = full.peer.stateBytes();
+        full.node.probe("MINIDOTE.ADMIN", "heal", "all", "--timeout", "1ms");
+        awaitTransfer(full, before);
+        assertThat(transfers(full)).as("state transfers").isGreaterThan(transfers);
+    }
+
+    private static long transfers(FullNode full) throws IOException {
+        return (full.node.log() + full.peer.log())
+                .lines()
+                .filter(line -> line.contains("state of"))
+                .count();
+    }
+
+    /// Changes a key of each shape, and then lets the log of these changes go.
+    private static void diverge(FullNode full, SmallNode at, int number) throws Exception {
+        FullNode.assign(at, "room", "");
+        for (var first : full.firsts) {
+            var change =
+                    first.shape().type().hasJsonValues()
+                            ? List.of(List.of("JSON.ARRAPPEND", first.key(), "$", "" + number))
+                            : new Shape.Batch(first.shape(), first.key(), -number, 1, 10)
+                                    .commands();
+            for (var command : change) {
+                at.call(command.toArray(String[]::new));
+            }
+        }
+        var value = "c".repeat(400_000);
+        for (var i = 0; i < 360; i++) {
+            FullNode.assign(at, "room", value);
+        }
+        for (var i = 0; i < 2; i++) { // the log is pruned up to the snapshot before the last
+            FullNode.assign(at, "room", "");
+            at.call("SAVE");
+        }
+    }
+
+    /// Types without a reset are emptied as a restore does it.
+    private void delete(FullNode full) throws Exception {
+        if (full.firsts.stream().allMatch(first -> first.shape().type().reset().isPresent())) {
+            full.node.call("FLUSHDB");
+            assertThat(full.node.call("DBSIZE").number()).isZero();
+        } else {
+            for (var first : full.firsts) {
+                if (first.shape().type().reset().isPresent()) {
+                    full.node.call("DEL", first.key());
+                } else {
+                    full.await(
+                            "an empty key",
+                            () ->
+                                    !full.node
+                                            .call("MINIDOTE.CLEAR", "0", first.key(), "8000000")
+                                            .text()
+                                            .equals("MORE"));
+                }
+            }
+        }
+        interrupt(full, full.peer, Cell::afterAMoment);
+        awaitEqual(full);
+        for (var first : full.firsts) {
+            // Each member keeps its own rights of a bounded counter.
+            if (!Set.of("set_go", "counter_b").contains(first.shape().type().name())) {
+                assertThat(full.peer.call("EXISTS", first.key()).number()).as(first.key()).isZero();
+            }
+        }
+    }
+
+    private void awaitTransfer(FullNode full, long bytesBefore) throws Exception {
+        // The other member may be the only one that needs a state.
+        var latest = Instant.now().plusSeconds(20);
+        interrupt(
+                full,
+                full.peer,
+                () ->
+                        full.peer.stateBytes() > bytesBefore + SOME_BYTES
+                                || Instant.now().isAfter(latest));
+        awaitEqual(full);
+    }
+
+    private static void awaitUpdates(FullNode full) throws Exception {
+        for (var pair : List.of(List.of(full.node, full.peer), List.of(full.peer, full.node))) {
+            full.await(
+                    "the updates of " + pair.getFirst().place.name(),
+                    () ->
+                            pair.getFirst().probe("MINIDOTE.CLOCK", "NODE")
+                                            instanceof Reply.Text(var clock)
+                                    && !(pair.getLast().probe("MINIDOTE.AFTER", clock, "2000")
+                                            instanceof Reply.Failure));
+        }
+    }
+
+    /// Digests differ until both members have dropped the same metadata.
+    private static void awaitEqual(FullNode full) throws Exception {
+        awaitUpdates(full);
+        for (var attempt = 1;
+                !full.node.serving().digest().equals(full.peer.serving().digest());
+                attempt++) {
+            assertThat(attempt).withFailMessage("the digests differ").isLessThan(8);
+            Thread.sleep(Duration.ofSeconds(attempt));
+        }
+    }
+
+    private static boolean afterAMoment() throws InterruptedException {
+        Thread.sleep(MOMENT);
+        return true;
+    }
+
+    /// Kills the victim, if there is one, and starts it again.
+    ///
+    /// @param command begins the operation, unless it is empty
+    private void interrupt(
+            FullNode full, SmallNode target, Callable<Boolean> isUnderWay, String... command)
+            throws Exception {
+        if (victim == Victim.NONE) {
+            return;
+        }
+        var tool = command.length == 0 ? null : full.begin(command);
+        full.await("the middle", () -> isUnderWay.call() || tool != null && !tool.isAlive());
+        var killed = (victim == Victim.SOURCE ? full.node : target).kill();
+        if (tool != null) {
+            tool.destroyForcibly().waitFor();
+        }
+        killed.start().serving();
+    }
+
+    @Override
+    public String toString() {
+        return (operation + "/" + victim).toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,240 @@
+package io.minidote.cli.size;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.client.Reply;
+import io.minidote.local.Folders;
+import io.minidote.migration.load.Capacity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+
+/// A small node that was filled until it refused, with a client that continues, and the other
+/// processes of an operation. A copy of its data directory lets it start over.
+final class FullNode {
+
+    /// The memory of each shape but the last, which gets the rest.
+    private static final long SHARE = 1 << 20;
+
+    private static final int PIPELINE_BYTES = 128 << 10;
+
+    final SmallNode node;
+    final Path folder;
+
+    /// The first batch of each shape.
+    final List<Shape.Batch> firsts = new ArrayList<>();
+
+    private final List<SmallNode> others = new ArrayList<>();
+    private final List<Process> tools = new ArrayList<>();
+    private final AtomicLong reads = new AtomicLong();
+    private final Thread client = Thread.ofPlatform().daemon().unstarted(this::useNode);
+    private Map<String, Long> values;
+    private int names;
+
+    /// The digest after the filling.
+    List<String> digest;
+
+    /// The second member, once it has joined.
+    SmallNode peer;
+
+    FullNode(Path folder) throws IOException {
+        this.folder = folder;
+        node = new SmallNode(folder, "a");
+    }
+
+    void fill(List<Shape> shapes) throws Exception {
+        node.start().serving();
+        assign(node, "room", "r".repeat(2 << 20));
+        assign(node, "probe", "0");
+        client.start();
+        for (var shape : shapes) {
+            fill(
+                    shape,
+                    shape.equals(shapes.getLast()) ? Long.MAX_VALUE : node.usedMemory() + SHARE);
+        }
+        assertThat(node.usedMemory()).as("the data of a full node").isGreaterThan(64 << 20);
+        digest = node.digest();
+        assertThat(digest).isNotEmpty();
+        node.kill();
+        copy(node.place.data(), folder.resolve("filled"));
+        node.start().serving();
+    }
+
+    private void fill(Shape shape, long memory) throws IOException {
+        try (var connection = node.connect()) {
+            var limit = Capacity.of(connection.call(Capacity.REQUEST)).word();
+            firsts.add(shape.after(0, limit));
+            for (var elements = 0; memory == Long.MAX_VALUE || node.usedMemory() < memory; ) {
+                var commands = new ArrayList<List<String>>();
+                for (var bytes = 0L; bytes < PIPELINE_BYTES; ) {
+                    var batch = shape.after(elements, limit);
+                    commands.addAll(batch.commands());
+                    elements = Math.addExact(elements, batch.count());
+                    bytes += batch.count() * (batch.bytes() + 100L);
+                }
+                for (var command : commands) {
+                    connection.send(command);
+                }
+                connection.flush();
+                var errors = new ArrayList<String>();
+                for (var _ : commands) {
+                    if (connection.receive() instanceof Reply.Failure(var error)) {
+                        errors.add(error);
+                    }
+                }
+                if (!errors.isEmpty()) {
+                    assertThat(errors.getFirst()).as("%s", shape).startsWith("OOM");
+                    return;
+                }
+            }
+        }
+    }
+
+    /// Writes a string in database 1, which no checksum covers.
+    static void assign(SmallNode at, String key, String value) throws IOException {
+        at.call("MINIDOTE.UPDATE", "1", "string", key, "assign", value);
+    }
+
+    private void useNode() {
+        for (var i = 0; !Thread.currentThread().isInterrupted(); i++) {
+            node.probe("MINIDOTE.UPDATE", "1", "string", "probe", "assign", "" + i % 10);
+            if (!(node.probe("EXISTS", "none") instanceof Reply.Failure)) {
+                reads.incrementAndGet();
+            }
+            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        }
+    }
+
+    /// The number of the client's successful reads.
+    long reads() {
+        return reads.get();
+    }
+
+    Map<String, Long> values() throws IOException {
+        if (values == null) {
+            values = ValueSums.of(node);
+        }
+        return values;
+    }
+
+    SmallNode another() throws IOException {
+        others.add(new SmallNode(folder, "n" + ++names));
+        return others.getLast();
+    }
+
+    private List<SmallNode> nodes() {
+        return Stream.concat(Stream.of(node), others.stream()).toList();
+    }
+
+    /// Starts a command of `minidote` with a heap that holds some values, but not the data.
+    Process begin(String... words) throws IOException {
+        var command = new ArrayList<>(List.of(words));
+        command.addFirst(System.getProperty("minidote.installation") + "/bin/minidote");
+        var builder =
+                new ProcessBuilder(command)
+                        .redirectErrorStream(true)
+                        .redirectOutput(folder.resolve("tool.log").toFile());
+        var heap =
+                80
+                        + 16
+                                * (firsts.getLast().shape().type().hasJsonValues()
+                                        ? 16
+                                        : firsts.getLast().bytes() >> 20);
+        builder.environment().put("MINIDOTE_JAVA_HOME", System.getProperty("java.home"));
+        builder.environment()
+                .put("MINIDOTE_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xmx" + heap + "m");
+        tools.add(builder.start());
+        return tools.getLast();
+    }
+
+    void run(String... words) throws Exception {
+        var tool = begin(words);
+        await("the end of " + words[0], () -> !tool.isAlive());
+        var output = Files.readString(folder.resolve("tool.log"));
+        assertThat(tool.exitValue())
+                .withFailMessage(
+                        "%s: %s", words[0], output.substring(Math.max(0, output.length() - 600)))
+                .isZero();
+        assertThat(output).doesNotContain("100 %");
+    }
+
+    /// Fails at once if a node dies.
+    void await(String event, Callable<Boolean> hasHappened) throws Exception {
+        var until = Instant.now().plus(SmallNode.PATIENCE);
+        while (!hasHappened.call()) {
+            nodes().forEach(SmallNode::assertAlive);
+            assertThat(Instant.now())
+                    .withFailMessage("waited in vain for %s", event)
+                    .isBefore(until);
+            Thread.sleep(50);
+        }
+    }
+
+    /// The most resident MiB of any node since the previous call. All nodes must be alive.
+    long takePeak() throws IOException {
+        var peak = 0L;
+        for (var each : nodes()) {
+            peak = Math.max(peak, each.takePeak());
+        }
+        return peak;
+    }
+
+    void printLogs() throws IOException {
+        for (var each : nodes()) {
+            var lines = each.log().lines().toList();
+            lines.stream()
+                    .skip(Math.max(0, lines.size() - 15))
+                    .forEach(line -> System.out.println("    " + each.place.name() + ": " + line));
+        }
+    }
+
+    /// Ends all processes except the members.
+    void tidy() throws Exception {
+        for (var tool : tools) {
+            tool.destroyForcibly().waitFor();
+        }
+        tools.clear();
+        for (var other : List.copyOf(others)) {
+            if (other != peer) {
+                other.end();
+                Folders.delete(other.place.data());
+                others.remove(other);
+            }
+        }
+    }
+
+    /// Returns to the lone node after the filling.
+    void startOver() throws Exception {
+        peer = null;
+        tidy();
+        node.end();
+        Folders.delete(node.place.data());
+        copy(folder.resolve("filled"), node.place.data());
+        node.start().serving();
+    }
+
+    private static void copy(Path from, Path to) throws IOException {
+        try (var files = Files.walk(from)) {
+            for (var file : files.toList()) {
+                Files.copy(file, to.resolve(from.relativize(file)));
+            }
+        }
+    }
+
+    void end() throws Exception {
+        client.interrupt();
+        peer = null;
+        tidy();
+        node.end();
+        Folders.delete(folder);
+    }
+}

@@ -1,0 +1,165 @@
+package io.minidote.cli.size;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.RecursiveResetMap;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A node can save, send, merge and back up all data that it has accepted. Each [Cell] runs on each
+/// [Shape], and must leave equal data and living nodes below 90 % of their memory.
+@Tag("slow")
+@EnabledOnOs(OS.LINUX)
+@Timeout(value = 20, unit = TimeUnit.MINUTES)
+class SizeMatrixTest {
+
+    /// A regular expression for the names of the wanted cells.
+    private static final String CELLS = "minidote.cells";
+
+    @TempDir private Path folder;
+    private final List<String> failures = new ArrayList<>();
+
+    @AfterEach
+    void allCellsHold() {
+        assertThat(failures).isEmpty();
+    }
+
+    /// All types share one node, and one huge key takes most of it.
+    @Test
+    @DisabledIfSystemProperty(named = CELLS, matches = ".+")
+    void sampleWithEveryTypeAndOperation() throws Exception {
+        var random = new Random(Long.getLong("minidote.seed", 1));
+        var huge =
+                choose(Shape.all().stream().filter(shape -> shape.valueBytes() == 2_000), random);
+        var shapes = new ArrayList<Shape>();
+        for (var entry : DataTypes.ALL) {
+            if (entry.type() != huge.type()) {
+                shapes.add(
+                        choose(
+                                Shape.of(entry.type()).stream()
+                                        .filter(shape -> shape.valueBytes() != Shape.LARGEST),
+                                random));
+            }
+        }
+        shapes.add(huge);
+        run(
+                shapes,
+                Stream.of(Cell.Operation.values())
+                        .map(operation -> choose(Cell.of(operation).stream(), random))
+                        .toList());
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = CELLS, matches = ".+")
+    void backupOfOneStreamOrOneExpiringHashRestores() throws Exception {
+        for (var type : List.of(EntryStream.TYPE, RecursiveResetMap.TYPE)) {
+            run(
+                    List.of(new Shape(type, Shape.Keys.HUGE, 500, true)),
+                    List.of(new Cell(Cell.Operation.BACKUP, Cell.Victim.NONE)));
+        }
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = CELLS, matches = ".+")
+    @Timeout(value = 2, unit = TimeUnit.DAYS)
+    void chosenCells() throws Exception {
+        var wanted = Pattern.compile(System.getProperty(CELLS)).asPredicate();
+        var count = 0;
+        for (var shape : Shape.all()) {
+            var cells =
+                    Stream.of(Cell.Operation.values())
+                            .flatMap(operation -> Cell.of(operation).stream())
+                            .filter(cell -> wanted.test(shape + "/" + cell))
+                            .toList();
+            if (!cells.isEmpty()) {
+                run(List.of(shape), cells);
+            }
+            count += cells.size();
+        }
+        assertThat(count).as("cells that match " + CELLS).isPositive();
+    }
+
+    private static <T> T choose(Stream<T> options, Random random) {
+        var all = options.toList();
+        return all.get(random.nextInt(all.size()));
+    }
+
+    private void run(List<Shape> shapes, List<Cell> cells) throws Exception {
+        var name = (shapes.size() > 1 ? "all+" : "") + shapes.getLast() + "/";
+        var full = new FullNode(Files.createTempDirectory(folder, "shape"));
+        try {
+            if (!completes(name + "fill", full, () -> full.fill(shapes))) {
+                return;
+            }
+            var isIntact = true;
+            for (var cell : cells) {
+                var startsOver = !isIntact;
+                isIntact =
+                        completes(
+                                        name + cell,
+                                        full,
+                                        () -> {
+                                            if (startsOver) {
+                                                full.startOver();
+                                            }
+                                            var reads = full.reads();
+                                            cell.run(full);
+                                            full.await(
+                                                    "a read of the client",
+                                                    () -> full.reads() > reads);
+                                        })
+                                && cell.keepsData();
+                full.tidy();
+            }
+        } finally {
+            full.end();
+        }
+    }
+
+    /// Prints the line of a cell, and notes its failure. Too much memory does not stop the work.
+    private boolean completes(String name, FullNode full, Executable work) throws Exception {
+        var began = Instant.now();
+        var peak = 0L;
+        var problem = "";
+        try {
+            work.execute();
+            peak = full.takePeak();
+            problem = peak < SmallNode.MEBIBYTES * 0.9 ? "" : "too much memory";
+        } catch (InterruptedException timeout) {
+            throw timeout;
+        } catch (Throwable failed) {
+            problem = failed.toString().replaceAll("\\s+", " ");
+        }
+        System.out.printf(
+                "cell %-55s %4d s %4d MiB  %s%n",
+                name,
+                Duration.between(began, Instant.now()).toSeconds(),
+                peak,
+                problem.isEmpty() ? "ok" : "FAILED: " + problem);
+        if (!problem.isEmpty()) {
+            failures.add(name + ": " + problem);
+            full.printLogs();
+        }
+        return peak > 0;
+    }
+}

@@ -1,0 +1,132 @@
+package io.minidote.cli.size;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.client.InfoFields;
+import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
+import io.minidote.local.FreePorts;
+import io.minidote.local.LocalCluster;
+import io.minidote.local.NodePlace;
+import io.minidote.local.NodeProcess;
+import io.minidote.local.Surroundings;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// A server with 512 MiB, through all its starts.
+final class SmallNode {
+
+    static final int MEBIBYTES = 512;
+    static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    final NodePlace place;
+    private final List<String> settings =
+            new ArrayList<>(
+                    List.of(
+                            "--memory-total",
+                            MEBIBYTES + " MiB",
+                            "--log-retention-bytes",
+                            "64 MiB"));
+    private volatile NodeProcess process;
+    private long peak;
+
+    SmallNode(Path folder, String name) throws IOException {
+        var ports = FreePorts.find(2);
+        place = LocalCluster.place(folder, name, ports.get(0), ports.get(1));
+    }
+
+    /// @param more settings, which later starts keep
+    SmallNode start(String... more) throws IOException {
+        settings.addAll(List.of(more));
+        var options =
+                "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=%dm -XX:TieredStopAtLevel=1".formatted(MEBIBYTES);
+        process = NodeProcess.start(place, new Surroundings(List.of("env", options)), 1, settings);
+        return this;
+    }
+
+    SmallNode serving() throws InterruptedException {
+        process.awaitServing(PATIENCE);
+        return this;
+    }
+
+    /// `kill -9` for a node that must be alive.
+    SmallNode kill() throws IOException, InterruptedException {
+        peak = takePeak();
+        end();
+        return this;
+    }
+
+    void end() throws InterruptedException {
+        if (process != null) {
+            process.kill();
+        }
+    }
+
+    void assertAlive() {
+        assertThat(process.isAlive()).withFailMessage("%s has died", place.name()).isTrue();
+    }
+
+    /// The most resident MiB since the previous call.
+    long takePeak() throws IOException {
+        assertAlive();
+        var files = Path.of("/proc/" + process.pid());
+        var kibibytes =
+                Files.readString(files.resolve("status"))
+                        .replaceFirst("(?s).*VmHWM:\\s*(\\d+).*", "$1");
+        Files.writeString(files.resolve("clear_refs"), "5");
+        var most = Math.max(peak, Long.parseLong(kibibytes) / 1024);
+        peak = 0;
+        return most;
+    }
+
+    String address() {
+        return place.host() + ":" + place.redisPort();
+    }
+
+    RespConnection connect() throws IOException {
+        return process.connect(PATIENCE).inBytes();
+    }
+
+    Reply probe(String... words) {
+        return process.probe(words);
+    }
+
+    Reply call(String... words) throws IOException {
+        try (var connection = connect()) {
+            return connection.call(words).orFail();
+        }
+    }
+
+    long usedMemory() throws IOException {
+        return InfoFields.of(call("INFO", "memory").text()).number("used_memory", 0);
+    }
+
+    /// The digest of database 0, with all metadata.
+    List<String> digest() throws IOException {
+        return call("MINIDOTE.ADMIN", "digest")
+                .text()
+                .lines()
+                .filter(line -> line.startsWith("bucket 0 "))
+                .toList();
+    }
+
+    String log() throws IOException {
+        return Files.readString(place.log());
+    }
+
+    /// The size of its snapshots and received states.
+    long stateBytes() {
+        return bytes(place.data().toFile());
+    }
+
+    private static long bytes(File file) {
+        var inner = file.listFiles(each -> !each.getName().equals("log"));
+        return inner == null ? file.length() : Stream.of(inner).mapToLong(SmallNode::bytes).sum();
+    }
+}
