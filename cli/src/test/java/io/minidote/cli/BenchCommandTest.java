@@ -30,7 +30,7 @@ class BenchCommandTest {
         assertThat(said.exitCode()).isEqualTo(2);
         assertThat(said.err())
                 .contains(
-                        "--only: there is no 'speed'; there are: sites, everyday, day, replicas, ");
+                        "--only: there is no 'speed'; there are: sites, everyday, day, large, replicas, ");
     }
 
     @Test
@@ -107,6 +107,14 @@ class BenchCommandTest {
         var said = Said.by("bench", "--quick", "--only", "day", "--folder", folder.toString());
         assertThat(said.exitCode()).as("%s", said).isZero();
         assertThat(said.out()).contains("longest wait", "the same from an empty disk");
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    void aLargeServerIsMeasured() {
+        var said = Said.by("bench", "--quick", "--only", "large", "--folder", folder.toString());
+        assertThat(said.exitCode()).as("%s", said).isZero();
+        assertThat(said.out()).contains("start from a snapshot", "join of a second server");
     }
 
     /// Redis takes part where it is installed, and is left out with the reason where it is not.

@@ -49,6 +49,11 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return false;
     }
 
+    /// The number of elements that the effect of a reset names, at the newest format level.
+    default long namedByReset() {
+        return 0;
+    }
+
     /// Checks the effect again when the transaction commits. This state is the newest one here,
     /// with the transaction's earlier changes; an interactive transaction was prepared on an older
     /// one. The result may be another effect of the same kind, which [#undoes] must treat alike.

@@ -27,11 +27,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.Spliterators;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /// The objects in a map, by their fields. Each behaves as an object of its type does at a key.
 ///
@@ -257,7 +260,7 @@ record Fields(
 
     /// See [DataType#stateLevel].
     int level() {
-        return fields().stream().mapToInt(this::level).max().orElse(0);
+        return stream().mapToInt(this::level).max().orElse(0);
     }
 
     private <S extends Crdt<S, O, E>, O, E> int level(Field<S, O, E> field) {
@@ -324,14 +327,14 @@ record Fields(
     }
 
     Optional<HybridTime> assignedAt(ReplicaId origin) {
-        return fields().stream()
+        return stream()
                 .map(field -> get(field).assignedAt(origin))
                 .flatMap(Optional::stream)
                 .max(Comparator.naturalOrder());
     }
 
     boolean incrementedSince(ReplicaId origin, long seen) {
-        return fields().stream().anyMatch(field -> get(field).incrementedSince(origin, seen));
+        return stream().anyMatch(field -> get(field).incrementedSince(origin, seen));
     }
 
     private static List<Beaten> in(Field<?, ?, ?> field, List<Beaten> beaten) {
@@ -431,6 +434,10 @@ record Fields(
     /// All fields in the order of their places, without a copy.
     Iterator<Field<?, ?, ?>> unsorted() {
         return objects.tree().iterator(objects::key);
+    }
+
+    private Stream<Field<?, ?, ?>> stream() {
+        return StreamSupport.stream(Spliterators.spliteratorUnknownSize(unsorted(), 0), false);
     }
 
     /// An expiry follows its string, because an absent string takes none.

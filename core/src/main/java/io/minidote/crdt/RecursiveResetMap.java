@@ -317,6 +317,11 @@ public record RecursiveResetMap(Fields fields)
         return level < 2 || fields.objects().needsNames();
     }
 
+    @Override
+    public long namedByReset() {
+        return fields.objects().countNamed();
+    }
+
     /// Removing a string also removes its expiry.
     ///
     /// @return each field once, in ascending order

@@ -352,6 +352,11 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         return members.needsNames();
     }
 
+    @Override
+    public long namedByReset() {
+        return members.countNamed();
+    }
+
     private List<Seen> increased() {
         var increased = new ArrayList<Seen>();
         members.forEachNamed((member, score) -> {

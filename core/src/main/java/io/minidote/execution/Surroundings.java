@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
 /// @param touched whether one of these keys has been changed since it was read
 /// @param shareholder null if requests can use no limit
 /// @param allowsParts whether a transaction may be logged in [Parts]
+/// @param mostNamed see [io.minidote.state.MemoryLimit#mostNamed]
 public record Surroundings(
         Predicate<List<ReadMark>> touched,
         @Nullable Supplier<Shareholder> shareholder,
-        BooleanSupplier allowsParts) {
+        BooleanSupplier allowsParts,
+        long mostNamed) {
 
     /// Without limits and parts.
     public Surroundings(Predicate<List<ReadMark>> touched) {
-        this(touched, null, () -> false);
+        this(touched, null, () -> false, Long.MAX_VALUE);
     }
 }

@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A request while its intent runs: its open keys and their effects. It changes nothing until it is
@@ -310,13 +311,20 @@ public final class TransactionBuilder implements Writing {
     }
 
     /// Whether a winning deletion should replace a reset. Without concurrent updates they mean the
-    /// same.
+    /// same. Otherwise it replaces only a reset that would exhaust the memory.
     private boolean isDeletedFaster(OpenKey key) {
-        return !keys.unopposed.isEmpty()
-                && key.drafts == null
+        return key.drafts == null
                 && key.newest.isSlowToReset(level())
                 && isUpgraded()
-                && isOnlyWriter();
+                && (!keys.unopposed.isEmpty() && isOnlyWriter() || isTooLargeToReset(key));
+    }
+
+    private boolean isTooLargeToReset(OpenKey key) {
+        return view == null
+                && !base.strong().covers(key.location().bucket(), key.location().key())
+                && IntStream.range(0, key.newest.size())
+                        .anyMatch(
+                                i -> key.newest.state(i).namedByReset() > surroundings.mostNamed());
     }
 
     /// Deletes a key by a deletion that wins over concurrent updates. Later changes by the same

@@ -132,6 +132,11 @@ public final class NodeProcess {
         return new NodeProcess(place, builder.start(), logBefore);
     }
 
+    /// The words that run `minidote` from the classes of this process, with the default heap.
+    public static List<String> program() {
+        return java(Surroundings.USUAL, "-XX:MaxRAMPercentage=25");
+    }
+
     /// Every variable of ours but the ones about logs and debugging is a setting of one node.
     private static boolean configures(String variable) {
         return variable.startsWith("MINIDOTE_")

@@ -32,7 +32,9 @@ final class SmallNode {
                             "--memory-total",
                             MEBIBYTES + " MiB",
                             "--log-retention-bytes",
-                            "64 MiB"));
+                            "64 MiB",
+                            "--log-sync",
+                            "os"));
     private volatile NodeProcess process;
     private long peak;
 

@@ -278,6 +278,11 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         return bound().named() > 0;
     }
 
+    /// The number of these entries, perhaps without the traces.
+    public long countNamed() {
+        return Math.min(bound().named(), living().size());
+    }
+
     /// Passes these entries to `action`, perhaps without the traces.
     public void forEachNamed(BiConsumer<K, V> action) {
         if (isSparse()) {

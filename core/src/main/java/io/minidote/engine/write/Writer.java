@@ -108,7 +108,11 @@ public final class Writer {
                 new SharedTransaction(
                         context,
                         this,
-                        new Surroundings(context.watches::touched, shareholder, this::allowsParts));
+                        new Surroundings(
+                                context.watches::touched,
+                                shareholder,
+                                this::allowsParts,
+                                context.settings.memory().mostNamed()));
         ids = new RequestIds(context, shared);
         evictor = new Evictor(context, this);
         parts = new PartsWriter(context, this, shared);

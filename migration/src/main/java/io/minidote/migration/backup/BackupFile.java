@@ -19,6 +19,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.zip.Deflater;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import java.util.zip.ZipException;
@@ -144,6 +145,14 @@ public final class BackupFile {
         }
     }
 
+    /// The usual level of compression would limit the speed of a backup.
+    private static final class QuickGzip extends GZIPOutputStream {
+        QuickGzip(OutputFile file) throws IOException {
+            super(file, BUFFER);
+            def.setLevel(Deflater.BEST_SPEED);
+        }
+    }
+
     /// Writes a backup under a temporary name. The file gets its final name when it is complete.
     public static final class Writer implements AutoCloseable {
 
@@ -154,7 +163,7 @@ public final class BackupFile {
 
         public Writer(Path name, String clock) throws IOException {
             file = new OutputFile(name);
-            compressed = new GZIPOutputStream(file, BUFFER);
+            compressed = new QuickGzip(file);
             out = new DataOutputStream(new BufferedOutputStream(compressed, BUFFER));
             out.writeBytes(MAGIC);
             write(clock);

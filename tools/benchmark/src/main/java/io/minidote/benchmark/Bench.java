@@ -14,6 +14,7 @@ import io.minidote.benchmark.measurement.HttpPort;
 import io.minidote.benchmark.measurement.Importing;
 import io.minidote.benchmark.measurement.Keys;
 import io.minidote.benchmark.measurement.Lag;
+import io.minidote.benchmark.measurement.Large;
 import io.minidote.benchmark.measurement.Measurement;
 import io.minidote.benchmark.measurement.Memory;
 import io.minidote.benchmark.measurement.Metadata;
@@ -61,6 +62,7 @@ public final class Bench {
                     new Sites(),
                     Everyday.ONE_NODE,
                     new Day(),
+                    new Large(),
                     Everyday.THREE_REPLICAS,
                     new Features(),
                     new Memory(),

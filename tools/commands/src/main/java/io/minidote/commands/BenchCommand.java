@@ -46,6 +46,7 @@ import picocli.CommandLine.Spec;
             "",
             "With --only:",
             "  day         four million keys at three sites: calm, a snapshot, a crash, a lost disk",
+            "  large       one node with 7 GiB: filling, starts, a snapshot, a backup, a join",
             "  replicas    the rates at three replicas without distance, with all clients at one",
             "  features    a lone node with eviction, a blocked and a tracking client, and the console",
             "  memory      resident memory of a node in use, with millions of entries",

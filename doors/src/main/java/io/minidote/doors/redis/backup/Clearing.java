@@ -16,6 +16,8 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.crdt.dots.Sums;
 import io.minidote.crdt.pieces.Piece;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.data.Arrivals;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.RefusalCode;
@@ -31,6 +33,9 @@ import java.util.stream.StreamSupport;
 /// - A reset would ban the elements of a `set_2p` for ever. A winning deletion does not.
 /// - Nothing empties a `set_go`, or a `set_2p` in a `map_go`, which no deletion reaches.
 final class Clearing {
+
+    /// The estimated heap for the reset of one field.
+    private static final long RESET_HEAP = 1 << 10;
 
     private final Writing writing;
     private final Bytes bucket;
@@ -53,6 +58,11 @@ final class Clearing {
     /// @param bounded the new value of the `counter_b`
     /// @param wins whether to use a winning deletion, whose size does not depend on the content
     Answer clear(BigInteger bounded, boolean wins) {
+        if (room == Long.MAX_VALUE && !fitsHeap(read(GrowOnlyMap.TYPE))) {
+            return Answer.error(
+                    RefusalCode.TOOLARGE.mark(
+                            "the map_go has too many fields for one transaction: repeat MINIDOTE.CLEAR with a number of bytes"));
+        }
         if (adjust(bounded) instanceof Answer.Failure failure) {
             return failure;
         }
@@ -70,6 +80,15 @@ final class Clearing {
 
     private <S extends Crdt<S, O, E>, O, E> S read(DataType<S, O, E> type) {
         return writing.read(new Key<>(bucket, key, type));
+    }
+
+    private static boolean fitsHeap(GrowOnlyMap map) {
+        try {
+            FreeHeap.require(RESET_HEAP * map.size());
+            return true;
+        } catch (HeapFull _) {
+            return false;
+        }
     }
 
     /// A refused decrement makes the replica request the missing rights from the others.

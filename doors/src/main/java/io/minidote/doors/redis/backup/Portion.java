@@ -34,6 +34,9 @@ public record Portion(boolean continues, List<Piece> pieces) {
     /// The writer carries out a portion of this size in a few milliseconds.
     private static final long USUAL_BYTES = 256 << 10;
 
+    /// The words of a claim before its entries: group, consumer and time.
+    private static final int CLAIM_HEAD = 3;
+
     /// The whole value of a small key.
     public static Portion of(List<Payload.Item<?, ?, ?>> items) {
         var pieces = new ArrayList<Piece>();
@@ -136,8 +139,8 @@ public record Portion(boolean continues, List<Piece> pieces) {
                 Iterators.map(batches, batch -> new Portion(true, batch)));
     }
 
-    /// Its pieces, with the strings of a hash joined into a first one. These then share one dot and
-    /// one edit of the tree.
+    /// Fewer pieces with the same result. The strings of a hash are joined, and so are the pending
+    /// entries of one delivery.
     List<Piece> joinedPieces() {
         var fields = new ArrayList<Bytes>();
         var joined = new ArrayList<Piece>();
@@ -148,8 +151,14 @@ public record Portion(boolean continues, List<Piece> pieces) {
                     && piece.verb() == Pieces.Verb.ASSIGN) {
                 fields.add(piece.path().getLast().key());
                 fields.add(piece.words().getFirst());
-            } else {
+            } else if (piece.verb() != Pieces.Verb.CLAIM) {
                 joined.add(piece);
+            } else if (!joined.isEmpty() && continuesClaim(joined.getLast(), piece)) {
+                joined.getLast()
+                        .words()
+                        .addAll(piece.words().subList(CLAIM_HEAD, piece.words().size()));
+            } else {
+                joined.add(new Piece(piece.path(), piece.verb(), new ArrayList<>(piece.words())));
             }
         }
         if (!fields.isEmpty()) {
@@ -157,5 +166,14 @@ public record Portion(boolean continues, List<Piece> pieces) {
                     new Piece(Piece.root(RecursiveResetMap.TYPE), Pieces.Verb.FIELDS, fields));
         }
         return joined;
+    }
+
+    private static boolean continuesClaim(Piece before, Piece claim) {
+        return before.verb() == Pieces.Verb.CLAIM
+                && before.path().equals(claim.path())
+                && Math.min(before.words().size(), claim.words().size()) > CLAIM_HEAD
+                && before.words()
+                        .subList(0, CLAIM_HEAD)
+                        .equals(claim.words().subList(0, CLAIM_HEAD));
     }
 }

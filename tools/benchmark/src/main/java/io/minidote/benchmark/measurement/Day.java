@@ -24,6 +24,14 @@ import java.util.function.Predicate;
 /// a snapshot, a crash and a lost disk. The systems run one after the other, once each.
 public record Day() implements Measurement {
 
+    private static final Duration PATIENCE = Duration.ofMinutes(15);
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
+    private static final int PIPELINE = 5_000;
+
+    interface Event {
+        void happen() throws IOException, InterruptedException;
+    }
+
     @Override
     public String name() {
         return "day";
@@ -44,8 +52,8 @@ public record Day() implements Measurement {
                         quantity(bench, "99th percentile, calm", "ms", 1.5),
                         quantity(bench, "longest wait", "ms", 1),
                         quantity(bench, "peak of the largest server", "MiB resident", 1.4),
-                        quantity(bench, "from kill -9 to current data", "s", 0.8),
-                        quantity(bench, "the same from an empty disk", "s", 1.5));
+                        quantity(bench, "from kill -9 to current data", "s", 1),
+                        quantity(bench, "the same from an empty disk", "s", 1.25));
         return bench.takeTurns(
                 this,
                 quantities,
@@ -67,16 +75,42 @@ public record Day() implements Measurement {
         }
     }
 
+    static void fill(Started system, int users) throws IOException {
+
+        var work = new DayWork(users, 0);
+        try (var connection = system.connect(0);
+                var catchUp = new CatchUp(system, 1)) {
+            var commands = new ArrayList<String>();
+            for (var user = 0; user < users; user++) {
+                commands.addAll(work.data(user));
+                if (commands.size() >= PIPELINE || user == users - 1) {
+                    DayClients.call(connection, commands);
+                    commands.clear();
+                }
+            }
+            catchUp.await();
+        }
+    }
+
+    static void await(Started system, int server, Predicate<Reply> isDone, String... command)
+            throws IOException, InterruptedException {
+        for (var until = Instant.now().plus(PATIENCE); Instant.now().isBefore(until); ) {
+            try (var connection = system.connect(server)) {
+                if (isDone.test(connection.call(command))) {
+                    return;
+                }
+            } catch (IOException _) {
+                // The server is starting.
+            }
+            Thread.sleep(LOOK_AGAIN);
+        }
+        throw new IOException(
+                "%s has no new reply to %s after %d min"
+                        .formatted(system.name(), command[0], PATIENCE.toMinutes()));
+    }
+
     /// The day of one system.
     private static final class Trial {
-
-        private static final Duration PATIENCE = Duration.ofMinutes(10);
-        private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
-        private static final int PIPELINE = 5_000;
-
-        private interface Event {
-            void happen() throws IOException, InterruptedException;
-        }
 
         private record Phase(double seconds, List<Latencies> clients) {
             double worstMillis(double percent) {
@@ -101,13 +135,14 @@ public record Day() implements Measurement {
         }
 
         List<Double> run() throws IOException, InterruptedException {
-            fill();
+            bench.say("day, %s: loading %,d keys", system.name(), 4 * users);
+            fill(system, users);
             Event nothing = () -> Thread.sleep(bench.scale().minute());
             phase("warm-up", nothing);
             var before = system.processorNanos();
             var calm = phase("calm", nothing);
             var percent = Math.max(1, system.processorNanos() - before) / 1e7 / calm.seconds();
-            Thread.sleep(bench.scale().minute().dividedBy(2)); // no clients
+
             phase("snapshot", this::snapshot);
             var crash = phase("crash", () -> crash(false));
             var lostDisk = phase("lost disk", () -> crash(true));
@@ -118,23 +153,6 @@ public record Day() implements Measurement {
                     peak,
                     crash.seconds(),
                     lostDisk.seconds());
-        }
-
-        private void fill() throws IOException {
-            bench.say("day, %s: loading %,d keys", system.name(), 4 * users);
-            var work = new DayWork(users, 0);
-            try (var connection = system.connect(0);
-                    var catchUp = new CatchUp(system, 1)) {
-                var commands = new ArrayList<String>();
-                for (var user = 0; user < users; user++) {
-                    commands.addAll(work.data(user));
-                    if (commands.size() >= PIPELINE || user == users - 1) {
-                        DayClients.call(connection, commands);
-                        commands.clear();
-                    }
-                }
-                catchUp.await();
-            }
         }
 
         private Phase phase(String name, Event event) throws IOException, InterruptedException {
@@ -156,7 +174,7 @@ public record Day() implements Measurement {
                 var before = connection.call("LASTSAVE");
                 Thread.sleep(Duration.ofSeconds(1)); // LASTSAVE counts seconds
                 connection.call("BGSAVE", "SCHEDULE");
-                await(0, reply -> !reply.equals(before), "LASTSAVE");
+                await(system, 0, reply -> !reply.equals(before), "LASTSAVE");
             }
         }
 
@@ -166,24 +184,7 @@ public record Day() implements Measurement {
             try (var connection = system.connect(0)) {
                 connection.call("SET", "mark", mark);
             }
-            await(Sites.SERVERS - 1, new Reply.Text(mark)::equals, "GET", "mark");
-        }
-
-        private void await(int server, Predicate<Reply> isDone, String... command)
-                throws IOException, InterruptedException {
-            for (var until = Instant.now().plus(PATIENCE); Instant.now().isBefore(until); ) {
-                try (var connection = system.connect(server)) {
-                    if (isDone.test(connection.call(command))) {
-                        return;
-                    }
-                } catch (IOException _) {
-                    // The server is starting.
-                }
-                Thread.sleep(LOOK_AGAIN);
-            }
-            throw new IOException(
-                    "%s has no new reply to %s after %d min"
-                            .formatted(system.name(), command[0], PATIENCE.toMinutes()));
+            await(system, Sites.SERVERS - 1, new Reply.Text(mark)::equals, "GET", "mark");
         }
     }
 }

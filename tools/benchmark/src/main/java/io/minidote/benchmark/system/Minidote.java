@@ -51,10 +51,10 @@ public record Minidote(String name, List<String> settings) implements Contender 
         for (var place : places) {
             peers.add("%s@%s:%d".formatted(place.name(), place.host(), route.to(place.peerPort())));
         }
-        return new Nodes(name(), LocalCluster.start(places, peers, settings, () -> {}));
+        return new Nodes(name(), folder, LocalCluster.start(places, peers, settings, () -> {}));
     }
 
-    private record Nodes(String name, LocalCluster cluster) implements Started {
+    private record Nodes(String name, Path folder, LocalCluster cluster) implements Started {
 
         private static final Duration LONGEST_SNAPSHOT = Duration.ofMinutes(5);
 
@@ -103,6 +103,32 @@ public record Minidote(String name, List<String> settings) implements Contender 
             try (var connection = connect(0)) {
                 return InfoFields.ask(connection, "memory").mebibytes("used_memory");
             }
+        }
+
+        @Override
+        public void snapshot() throws IOException {
+            try (var connection = cluster.node(0).connect(LONGEST_SNAPSHOT)) {
+                connection.call("SAVE").orFail();
+            }
+        }
+
+        @Override
+        public void backUp(Path file) throws IOException, InterruptedException {
+            BackupTool.run(
+                    NodeProcess.program(),
+                    "backup",
+                    "--at",
+                    NodePlace.HOST + ":" + port(),
+                    file.toString());
+        }
+
+        @Override
+        public void addServer() throws IOException {
+            var ports = FreePorts.find(2);
+            cluster.join(
+                    LocalCluster.place(
+                            folder, "n" + (cluster.size() + 1), ports.get(0), ports.get(1)),
+                    0);
         }
 
         /// It writes a snapshot when it stops.

@@ -84,11 +84,11 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
 
     @Override
     public Started start(Path folder, int servers, Route route) throws IOException {
-        var started = new Servers(name(), FreePorts.find(servers));
+        var started = new Servers(this, folder, FreePorts.find(servers));
         try {
             var primary = route.to(started.port());
             for (var i = 0; i < servers; i++) {
-                started.add(folder, i, this, primary);
+                started.add(i, primary);
             }
         } catch (IOException | RuntimeException failed) {
             started.close();
@@ -104,6 +104,8 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
 
         private record Launch(ProcessBuilder command, Path data) {}
 
+        private final Redis redis;
+        private final Path folder;
         private final String name;
         private final List<Launch> launches = new ArrayList<>();
         private final List<Integer> ports;
@@ -111,14 +113,16 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
         private final List<Path> logs = new ArrayList<>();
         private final Thread last = new Thread(this::stop, "stop-redis");
 
-        Servers(String name, List<Integer> ports) {
-            this.name = name;
-            this.ports = ports;
+        Servers(Redis redis, Path folder, List<Integer> ports) {
+            this.redis = redis;
+            this.folder = folder;
+            name = redis.name;
+            this.ports = new ArrayList<>(ports);
             Runtime.getRuntime().addShutdownHook(last);
         }
 
         /// Starts the server with this number; all but the first follow the first.
-        void add(Path folder, int index, Redis redis, int primary) throws IOException {
+        void add(int index, int primary) throws IOException {
             var data = Files.createDirectories(folder.resolve("r" + (index + 1)));
             var log = folder.resolve("r%d.log".formatted(index + 1));
             var command =
@@ -212,6 +216,33 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
             try (var connection = connect(0)) {
                 return InfoFields.ask(connection, "memory").mebibytes("used_memory");
             }
+        }
+
+        @Override
+        public void snapshot() throws IOException, InterruptedException {
+            prepareNextStart();
+        }
+
+        @Override
+        public void backUp(Path file) throws IOException, InterruptedException {
+            var beside = redis.program.replaceFirst("-server$", "-cli");
+            var exists =
+                    beside.endsWith("-cli")
+                            && (Shell.has(beside) || Files.isExecutable(Path.of(beside)));
+            BackupTool.run(
+                    List.of(exists ? beside : "redis-cli"),
+                    "-h",
+                    NodePlace.HOST,
+                    "-p",
+                    Integer.toString(port()),
+                    "--rdb",
+                    file.toString());
+        }
+
+        @Override
+        public void addServer() throws IOException {
+            ports.addAll(FreePorts.find(1));
+            add(ports.size() - 1, port());
         }
 
         /// Writes its file anew.

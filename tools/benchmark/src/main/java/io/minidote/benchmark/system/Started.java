@@ -3,6 +3,7 @@ package io.minidote.benchmark.system;
 import io.minidote.client.RespConnection;
 import io.minidote.local.NodePlace;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -32,6 +33,15 @@ public interface Started extends Named, AutoCloseable {
     /// Has what is on disk brought into the form from which a start is fastest, unless that happens
     /// at a clean stop.
     void prepareNextStart() throws IOException, InterruptedException;
+
+    /// Has the first of them write the snapshot from which it starts, and waits for it.
+    void snapshot() throws IOException, InterruptedException;
+
+    /// Fetches all data into a file, with the system's own tool.
+    void backUp(Path file) throws IOException, InterruptedException;
+
+    /// Starts an empty server that copies the first one; it may not serve yet.
+    void addServer() throws IOException;
 
     /// SIGKILL for the last of them, which then starts again.
     ///
