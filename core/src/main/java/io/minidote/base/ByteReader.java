@@ -22,6 +22,7 @@ public class ByteReader {
     private final byte[] array;
     private int position;
     private final int limit;
+    private boolean isDistrusted;
     private IntConsumer beforeElements = _ -> {};
 
     public ByteReader(Bytes bytes) {
@@ -246,6 +247,22 @@ public class ByteReader {
         }
     }
 
+    /// Lets the leaves of trees be checked when they are read. Bytes from this replica's memory
+    /// need no check.
+    public void distrust() {
+        isDistrusted = true;
+    }
+
+    public boolean isDistrusted() {
+        return isDistrusted;
+    }
+
+    public void require(boolean holds, String expected) {
+        if (!holds) {
+            throw malformed(position, expected, "other bytes");
+        }
+    }
+
     public MalformedBytes malformed(int offset, String expected, String found) {
         return new MalformedBytes(offset, expected, found);
     }
@@ -254,12 +271,6 @@ public class ByteReader {
         if (remaining() < length) {
             throw malformed(position, what, remaining() + " bytes left");
         }
-    }
-
-    /// Whether the bytes from `from` up to `to` come again, `gap` bytes behind the position.
-    public boolean repeats(int from, int to, int gap) {
-        var at = position + gap;
-        return to - from <= limit - at && Arrays.equals(array, from, to, array, at, at + to - from);
     }
 
     /// Compares two ranges of the bytes, as [Bytes#compareTo] does.

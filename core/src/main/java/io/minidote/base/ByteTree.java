@@ -6,6 +6,7 @@ import java.util.Iterator;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// An immutable B-tree with leaves of bytes, whose branches count their entries. A change copies
 /// one leaf and the path to it, so all earlier versions stay valid.
@@ -245,13 +246,49 @@ public final class ByteTree implements Weighed {
         return bytes <= SMALL_BYTES && root instanceof byte[];
     }
 
-    /// Writes a [small][#isSmall] tree. The format is for memory only: [#read] checks nothing.
+    /// Writes a [small][#isSmall] tree.
     public void write(ByteWriter out) {
         out.writeBytes(Bytes.owning((byte[]) root));
     }
 
-    public static ByteTree read(ByteReader in) {
-        return new ByteTree(in.readBytes().array());
+    /// @param empty [#EMPTY] or [#NARROW]
+    public static ByteTree read(ByteReader in, ByteTree empty) {
+        var leaf = in.readBytes().array();
+        if (in.isDistrusted()) {
+            TreeLeaf.check(leaf, empty.isWide);
+        }
+        return new ByteTree(leaf);
+    }
+
+    // --- in a snapshot
+
+    /// Passes the leaves in their order, without a copy.
+    public void forEachLeaf(Consumer<Bytes> action) {
+        if (!isEmpty()) {
+            TreeBranch.forEachLeaf(root, leaf -> action.accept(Bytes.owning(leaf)));
+        }
+    }
+
+    /// A sorted tree of this width with foreign leaves, which are checked and not copied.
+    ///
+    /// @param leaves gives empty bytes behind the last one
+    public ByteTree withLeaves(Supplier<Bytes> leaves) {
+        var row = new Row(16);
+        var length = 0L;
+        var before = emptyLeaf();
+        for (var leaf = leaves.get().array(); leaf.length > 0; leaf = leaves.get().array()) {
+            TreeLeaf.check(leaf, isWide);
+            TreeLeaf.require(
+                    TreeLeaf.size(leaf) > 0
+                            && (length == 0
+                                    || TreeLeaf.compare(before, TreeLeaf.size(before) - 1, leaf, 0)
+                                            <= 0),
+                    "leaves in their order");
+            row.add(leaf);
+            length += leaf.length - TreeLeaf.HEADER;
+            before = leaf;
+        }
+        return changed(row, length);
     }
 
     /// Compares the entries, not the shapes. Nodes that both trees share are not read.

@@ -86,16 +86,21 @@ public class ByteWriter {
     /// Moves the written bytes to the digest or consumer, if there is one.
     public void drain() {
         if (drain != null) {
-            var from = 0;
-            for (var each : large) {
-                drain.accept(ByteBuffer.wrap(buffer, from, each.at() - from));
-                drain.accept(each.value().asBuffer());
-                from = each.at();
-            }
-            drain.accept(ByteBuffer.wrap(buffer, from, length - from));
-            drained += length();
-            clear();
+            moveTo(drain);
         }
+    }
+
+    /// Moves the written bytes to a consumer, which must not keep the buffers.
+    public void moveTo(Consumer<ByteBuffer> consumer) {
+        var from = 0;
+        for (var each : large) {
+            consumer.accept(ByteBuffer.wrap(buffer, from, each.at() - from));
+            consumer.accept(each.value().asBuffer());
+            from = each.at();
+        }
+        consumer.accept(ByteBuffer.wrap(buffer, from, length - from));
+        drained += length();
+        clear();
     }
 
     public int length() {
@@ -279,6 +284,13 @@ public class ByteWriter {
         room(to - from);
         value.copyTo(from, to, buffer, length);
         length += to - from;
+    }
+
+    /// The next `count` bytes of a buffer, without their length.
+    public void writeRaw(ByteBuffer from, int count) {
+        room(count);
+        from.get(buffer, length, count);
+        length += count;
     }
 
     public void writeText(String value) {

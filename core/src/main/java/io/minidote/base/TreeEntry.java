@@ -42,9 +42,4 @@ public sealed class TreeEntry permits TreeCursor {
     public final int valueTo() {
         return TreeLeaf.start(leaf, index + 1);
     }
-
-    /// Writes the name with its length, and then the value without one.
-    public final void write(ByteWriter out) {
-        out.writeRaw(leaf(), TreeLeaf.start(leaf, index), valueTo());
-    }
 }

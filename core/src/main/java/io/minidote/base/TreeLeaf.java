@@ -247,6 +247,43 @@ final class TreeLeaf {
         return filled + length;
     }
 
+    /// Checks the lengths, positions and order of foreign bytes.
+    static void check(byte[] leaf, boolean isWide) {
+        require(leaf.length >= HEADER && isWide(leaf) == isWide, "the header of a leaf");
+        var size = size(leaf);
+        var start = HEADER + size * slot(isWide);
+        require(
+                start <= leaf.length
+                        && start(leaf, 0) == start
+                        && (size == 1 || leaf.length <= HEADER + ByteTree.SMALL_BYTES),
+                "the length of a leaf");
+        for (var i = 0; i < size; i++) {
+            var end = start(leaf, i + 1);
+            require(
+                    start < end && end <= leaf.length && hasName(leaf, start, end),
+                    "entries within their leaf");
+            require(i == 0 || compare(leaf, i - 1, leaf, i) <= 0, "entries in their order");
+            start = end;
+        }
+    }
+
+    private static boolean hasName(byte[] leaf, int start, int end) {
+        var length = 0L;
+        for (var at = start; at < end && at - start <= Integer.BYTES; at++) {
+            length |= (leaf[at] & 0x7FL) << 7 * (at - start);
+            if (leaf[at] >= 0) {
+                return length < end - at;
+            }
+        }
+        return false;
+    }
+
+    static void require(boolean holds, String expected) {
+        if (!holds) {
+            throw new MalformedBytes(0, expected, "other bytes");
+        }
+    }
+
     /// Fills new leaves with entries of others. The leaf of a single long entry is not copied.
     static final class Packer {
 

@@ -1,16 +1,12 @@
 package io.minidote.codec;
 
 import io.minidote.base.Bytes;
-import io.minidote.clock.CausalWriter;
-import io.minidote.crdt.Crdt;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /// Encodes a saved state whose objects are written while they still change. [SavedCodec.Reader]
 /// decodes it.
@@ -34,38 +30,26 @@ public final class DraftCodec {
                 : Optional.of(Bytes.owning(Arrays.copyOf(header.toArray(), length)));
     }
 
-    /// @param objects at least one
-    public static Bytes objects(List<Objects.Entry<?, ?, ?>> objects) {
-        var out = new CausalWriter();
-        objects.forEach(object -> write(object, out));
-        return out.toBytes();
-    }
-
-    /// The same, but `early` receives the beginning of a long chunk. The result is its rest.
-    public static Bytes objects(List<Objects.Entry<?, ?, ?>> objects, Consumer<ByteBuffer> early) {
-        var out = new CausalWriter(SavedCodec.CHUNK_BYTES);
-        out.drainInto(early);
-        objects.forEach(object -> write(object, out));
-        return SavedCodec.rest(out);
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> void write(
-            Objects.Entry<S, O, E> object, CausalWriter out) {
-        FrameCodec.writeKey(object.key(), out);
-        object.key().type().writeState(object.state(), out);
+    /// Passes the chunks of one or more objects to a sink.
+    ///
+    /// @param level the format level that is in use
+    public static void objects(
+            List<Objects.Entry<?, ?, ?>> objects, int level, SavedCodec.Sink sink) {
+        if (level >= SavedCodec.IMAGE_LEVEL) {
+            var images = new ImageChunks(SavedCodec.CHUNK_BYTES, sink::chunk);
+            objects.forEach(object -> images.write(object));
+            images.flush();
+        } else {
+            var chunks = new ConvertedChunks(SavedCodec.CHUNK_BYTES, sink);
+            objects.forEach(object -> ConvertedChunks.write(object, chunks.next()));
+            chunks.flush();
+        }
     }
 
     /// The chunks after the last object.
     public static List<Bytes> end(SavedState saved) {
         var chunks = new ArrayList<>(List.of(Bytes.EMPTY));
-        var answers = saved.view().answers();
-        for (var left = answers.byTime().list().iterator(); left.hasNext(); ) {
-            var out = new CausalWriter();
-            while (left.hasNext() && out.length() < SavedCodec.CHUNK_BYTES) {
-                SavedCodec.writeAnswer(left.next(), answers, out);
-            }
-            chunks.add(out.toBytes());
-        }
+        SavedCodec.writeAnswers(saved.view().answers(), SavedCodec.CHUNK_BYTES, chunks::add);
         return chunks;
     }
 }

@@ -13,7 +13,10 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotMap;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.EntryImage;
 import io.minidote.crdt.entries.Members;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -220,6 +223,16 @@ public final class AddWinsSet
         @Override
         public void writeState(AddWinsSet state, CausalWriter out) {
             state.members.entries().write(out);
+        }
+
+        @Override
+        public void writeImage(AddWinsSet state, ImageWriter image) {
+            EntryImage.write(state.members.entries(), image);
+        }
+
+        @Override
+        public AddWinsSet readImage(ImageReader image) {
+            return new AddWinsSet(Members.readImage(image));
         }
 
         @Override

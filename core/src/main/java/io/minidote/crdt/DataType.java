@@ -3,6 +3,8 @@ package io.minidote.crdt;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -94,7 +96,7 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     S readState(CausalReader in);
 
     /// Writes a state in the form in which it is kept in memory as bytes. Other objects of the key
-    /// may follow it.
+    /// may follow it. Snapshots contain these bytes, so they are a stored format.
     default void writeKept(S state, CausalWriter out) {
         writeState(state, out);
     }
@@ -105,9 +107,13 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
         return readState(in);
     }
 
-    /// Turns the bytes of [#writeKept] into those of [#writeState]. The numbers of replicas may
-    /// differ between input and output.
-    default void copyState(CausalReader in, CausalWriter out) {
-        writeState(readKept(in), out);
+    /// Writes a state for a snapshot. A type whose states can outgrow a single value must write
+    /// many items.
+    default void writeImage(S state, ImageWriter image) {
+        writeState(state, image.item());
+    }
+
+    default S readImage(ImageReader image) {
+        return readState(image.item());
     }
 }

@@ -13,6 +13,7 @@ import io.minidote.crdt.dots.OriginTotals;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -328,23 +329,27 @@ final class Edits implements Weighed {
     }
 
     /// Nearly all strings have no edits, which takes one byte.
-    void write(CausalWriter out) {
+    ///
+    /// @param items gives the writer for each edit
+    void write(Supplier<CausalWriter> items) {
+        var out = items.get();
         switch (folded) {
             case Folded.Nothing() -> out.writeVarint(isEmpty() ? 0 : 1);
             case Folded.UpTo(var rank, var dot) -> {
                 out.writeVarint(rank + 2);
                 out.writeDot(dot);
-                write(settled, out);
+                write(settled, items);
             }
         }
         if (!isEmpty() || folded instanceof Folded.UpTo) {
-            write(open, out);
+            write(open, items);
         }
     }
 
-    private static void write(EditLog entries, CausalWriter out) {
-        out.writeVarint(entries.size());
+    private static void write(EditLog entries, Supplier<CausalWriter> items) {
+        items.get().writeVarint(entries.size());
         entries.forEach(entry -> {
+            var out = items.get();
             out.writeVarint(entry.rank);
             out.writeDot(entry.dot);
             Edit.write(entry.edit, out);
@@ -352,7 +357,8 @@ final class Edits implements Weighed {
         });
     }
 
-    static Edits read(CausalReader in) {
+    static Edits read(Supplier<CausalReader> items) {
+        var in = items.get();
         var kind = in.readVarint(HIGHEST_RANK + 2, "a rank");
         if (kind == 0) {
             return NONE;
@@ -360,21 +366,24 @@ final class Edits implements Weighed {
         if (kind > 1) {
             return new Edits(
                     new Folded.UpTo(kind - 2, in.readDot()),
-                    readEntries(in),
-                    readEntries(in),
+                    readEntries(items),
+                    readEntries(items),
                     EditCache.NONE);
         }
         var start = in.position();
-        var open = readEntries(in);
+        var open = readEntries(items);
         if (open.isEmpty()) {
             throw in.malformed(start, "at least one edit", "none");
         }
         return new Edits(Folded.NOTHING, EditLog.EMPTY, open, EditCache.NONE);
     }
 
-    private static EditLog readEntries(CausalReader in) {
+    private static EditLog readEntries(Supplier<CausalReader> items) {
         var log = EditLog.EMPTY;
-        for (var left = in.readCount("edits"); left > 0; left--) {
+        for (var left = items.get().readVarint(Integer.MAX_VALUE, "a count of edits");
+                left > 0;
+                left--) {
+            var in = items.get();
             var start = in.position();
             var entry = readEntry(in);
             if (!log.isEmpty() && log.last().compareTo(entry) >= 0) {

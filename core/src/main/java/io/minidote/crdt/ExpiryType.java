@@ -20,7 +20,7 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
     private static final int RESET = 3;
 
     // The previous release does not know these.
-    static final int GIVE = 4;
+    private static final int GIVE = 4;
     private static final int GIVE_AS_BEFORE = 5;
     private static final int FREE = 6;
     private static final int FREE_AS_BEFORE = 7;
@@ -28,7 +28,7 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
 
     /// Written in place of the number of lives, which is never 0 in the previous release. It means
     /// that each life has a time.
-    static final int TIMED = 0;
+    private static final int TIMED = 0;
 
     private static final int UNTIMED = 0;
 

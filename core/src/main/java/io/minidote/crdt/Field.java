@@ -31,11 +31,7 @@ public record Field<S extends Crdt<S, O, E>, O, E>(Bytes key, DataType<S, O, E> 
     /// Equal in every run of the JVM, unlike the hash code of a type.
     @Override
     public int hashCode() {
-        return hash(key.hashCode(), type);
-    }
-
-    static int hash(int hashOfKey, DataType<?, ?, ?> type) {
-        return 31 * hashOfKey + DataTypes.number(type);
+        return 31 * key.hashCode() + DataTypes.number(type);
     }
 
     @Override

@@ -114,8 +114,7 @@ final class FieldEditor {
                 reader.read(
                         Fields.NONE.objects(),
                         (field, object) -> all.count(field, field.type().empty(), object));
-        all.shown += reader.plain();
-        all.strings += reader.plain();
+
         return all.with(objects);
     }
 

@@ -5,8 +5,12 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.DotSet;
+import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.entries.EntryBase;
 import io.minidote.crdt.entries.EntryForm;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +48,7 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
 
     @Override
     public void write(Field<?, ?, ?> field, Crdt<?, ?, ?> object, CausalWriter out) {
-        if (object instanceof StringValue string) {
-            StringValue.TYPE.writeKept(string, out); // the same bytes in fewer steps
-        } else {
-            write(field.type(), object, out);
-        }
+        write(field.type(), object, out);
     }
 
     @SuppressWarnings("unchecked") // a field is stored with an object of its type
@@ -59,26 +59,58 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
 
     @Override
     public Crdt<?, ?, ?> read(Field<?, ?, ?> field, CausalReader in) {
-        if (may == ANY.may && field.type() == StringValue.TYPE) {
-            return StringValue.TYPE.readKept(in);
-        }
+
         return in.<Crdt<?, ?, ?>>nested(() -> field.type().readState(in));
     }
 
-    @Override
-    public int skipPlain(CausalReader in) {
-        var dotAt = in.position() + 2; // behind the type and the number of assignments
-        return in.skip(DataTypes.number(StringValue.TYPE))
-                        && in.mayNest()
-                        && may.test(StringValue.TYPE)
-                        && StringValue.checkPlain(in, LIGHT)
-                ? dotAt
-                : NOT_PLAIN;
+    private static DotFun.@Nullable Entry<Adjusted.Assigned<Bytes>> asPlain(Crdt<?, ?, ?> object) {
+        return object instanceof StringValue string && string.isPlain()
+                ? string.adjusted().asPlain()
+                : null;
     }
 
     @Override
-    public int hashOfPlain(int hashOfName) {
-        return Field.hash(hashOfName, StringValue.TYPE);
+    public EntryBase baseOf(Crdt<?, ?, ?> object) {
+        return EntryBase.of(asPlain(object));
+    }
+
+    /// A string that is not plain begins with 0.
+    @Override
+    public void writeKept(
+            Field<?, ?, ?> field, Crdt<?, ?, ?> object, EntryBase base, CausalWriter out) {
+        var plain = asPlain(object);
+        if (plain != null) {
+            base.writeStamp(plain, out);
+            out.writeBytes(plain.value().value());
+            return;
+        }
+        if (field.type() == StringValue.TYPE) {
+            out.writeByte(0);
+        }
+        write(field, object, out);
+    }
+
+    @Override
+    public Crdt<?, ?, ?> readKept(Field<?, ?, ?> field, EntryBase base, CausalReader in) {
+        return field.type() != StringValue.TYPE || in.skip(0)
+                ? read(field, in)
+                : new StringValue(base.readPlain(in, CausalReader::readBytes), Edits.NONE);
+    }
+
+    @Override
+    public void writeImage(Field<?, ?, ?> field, Crdt<?, ?, ?> object, ImageWriter image) {
+        writeImage(field.type(), object, image);
+    }
+
+    @SuppressWarnings("unchecked") // a field is stored with an object of its type
+    private static <S extends Crdt<S, O, E>, O, E> void writeImage(
+            DataType<S, O, E> type, Crdt<?, ?, ?> object, ImageWriter image) {
+        type.writeImage((S) object, image);
+    }
+
+    @Override
+    public Crdt<?, ?, ?> readImage(Field<?, ?, ?> field, ImageReader image) {
+        return image.<Crdt<?, ?, ?>>nested(() -> field.type().readImage(image));
     }
 
     @Override

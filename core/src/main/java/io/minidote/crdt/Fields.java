@@ -13,9 +13,12 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.EntryImage;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryReader;
 import io.minidote.crdt.entries.FieldExpiryIndex;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -516,5 +519,26 @@ record Fields(
     /// @param may accepts the types that the map may hold
     static Fields read(CausalReader in, Predicate<DataType<?, ?, ?>> may) {
         return FieldEditor.read(new EntryReader<>(new FieldForm(may), "fields", in));
+    }
+
+    void writeImage(ImageWriter image) {
+        EntryImage.write(objects, image);
+        image.count(shown);
+        image.count(strings);
+        image.tree(dues.dues());
+    }
+
+    static Fields readImage(ImageReader image) {
+        var fields =
+                new Fields(
+                        EntryImage.read(NONE.objects, image),
+                        image.count(),
+                        image.count(),
+                        FieldExpiryIndex.NONE.with(image.tree(ByteTree.EMPTY)));
+        image.require(
+                fields.strings <= fields.shown
+                        && fields.shown <= fields.objects.size() - fields.dues.dues().size(),
+                "an entry for each counted field");
+        return fields.objects.size() == 0 ? NONE : fields;
     }
 }

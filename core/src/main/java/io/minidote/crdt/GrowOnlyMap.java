@@ -11,6 +11,8 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.entries.EntryUndo;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -170,6 +172,16 @@ public record GrowOnlyMap(Fields fields)
         @Override
         public void writeState(GrowOnlyMap state, CausalWriter out) {
             state.fields.write(out);
+        }
+
+        @Override
+        public void writeImage(GrowOnlyMap state, ImageWriter image) {
+            state.fields().writeImage(image);
+        }
+
+        @Override
+        public GrowOnlyMap readImage(ImageReader image) {
+            return new GrowOnlyMap(Fields.readImage(image));
         }
 
         @Override

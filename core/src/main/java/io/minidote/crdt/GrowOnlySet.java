@@ -10,6 +10,9 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -111,6 +114,25 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
         public void writeState(GrowOnlySet state, CausalWriter out) {
             out.writeVarint(state.size());
             state.elements.forEach(out::writeBytes);
+        }
+
+        @Override
+        public void writeImage(GrowOnlySet state, ImageWriter image) {
+            image.count(state.size());
+            state.elements.forEach(image::item);
+        }
+
+        @Override
+        public GrowOnlySet readImage(ImageReader image) {
+            var elements = new ArrayList<Bytes>();
+            for (var left = image.count(); left > 0; left--) {
+                var element = image.itemBytes();
+                image.require(
+                        elements.isEmpty() || elements.getLast().compareTo(element) < 0,
+                        "elements in their order");
+                elements.add(element);
+            }
+            return new GrowOnlySet(PersistentSortedSet.of(elements));
         }
 
         @Override

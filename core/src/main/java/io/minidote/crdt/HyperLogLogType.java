@@ -9,6 +9,8 @@ import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.registers.Claims;
 import io.minidote.crdt.registers.Ranks;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.List;
 
 /// The operations and the codec of a [HyperLogLog].
@@ -86,6 +88,21 @@ final class HyperLogLogType extends DeclaredType<HyperLogLog, Operation, Effect>
             throw in.malformed(start, "closed claims above the open ones", closed.toString());
         }
         return state;
+    }
+
+    @Override
+    public void writeImage(HyperLogLog state, ImageWriter image) {
+        state.adds().write(image.item(), Codes.Sum.WHOLE);
+        state.registers().write(image.item());
+        state.open().writeImage(image);
+    }
+
+    @Override
+    public HyperLogLog readImage(ImageReader image) {
+        return new HyperLogLog(
+                OriginTotals.read(image.item(), Codes.Sum.WHOLE),
+                Registers.read(image.item()),
+                Claims.readImage(image));
     }
 
     /// Each use decodes all claims, so only about a hundred are kept as bytes.

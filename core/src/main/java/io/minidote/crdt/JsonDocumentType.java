@@ -7,6 +7,8 @@ import io.minidote.crdt.json.Content;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.crdt.json.Shortening;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
 import java.util.List;
@@ -90,6 +92,21 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
     public void writeState(JsonDocument state, CausalWriter out) {
         state.shortening().write(out);
         state.content().write(out);
+    }
+
+    @Override
+    public void writeImage(JsonDocument state, ImageWriter image) {
+        var out = image.item();
+        out.writeBoolean(state.shortening().isEmpty());
+        state.shortening().write(out);
+        state.content().writeImage(image);
+    }
+
+    @Override
+    public JsonDocument readImage(ImageReader image) {
+        var in = image.item();
+        var shortening = in.readBoolean() ? Shortening.NONE : Shortening.read(in);
+        return new JsonDocument(Content.readImage(image), shortening);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
 
@@ -34,34 +33,5 @@ public final class KeptExpiry {
     /// @param end the last eight bytes
     public static long deadline(long end) {
         return end >>> COUNT_BITS;
-    }
-
-    /// Checks and copies the expiry that follows in a saved state, if it is plain and counts for
-    /// the plain string at its key.
-    ///
-    /// @param stringAt the position of that string, which has been checked
-    /// @return the deadline. After [Expiry#NEVER] the reader is anywhere in the key
-    public static long copyBeside(int stringAt, CausalReader in, CausalWriter out) {
-        if (!in.skip(ExpiryType.TIMED) || !in.skip(1) || in.skip(0)) {
-            return Expiry.NEVER;
-        }
-        var replica = in.readReplica();
-        var counter = in.readCounter();
-        if (!in.skip(ExpiryType.GIVE)) {
-            return Expiry.NEVER;
-        }
-        var until = in.readVarint();
-        var given = in.readVarint(Expiry.Life.UNTIMED - 1, "when it was given");
-        var end = in.position();
-        in.returnTo(stringAt + 1); // behind the number of assignments
-        var assigner = in.readReplica();
-        in.skipVarints(1); // counter
-        var assigned = in.readVarint();
-        if (!fits(until) || given < assigned || given == assigned && !replica.equals(assigner)) {
-            return Expiry.NEVER;
-        }
-        in.returnTo(end);
-        write(replica, counter, until, given, out);
-        return until;
     }
 }

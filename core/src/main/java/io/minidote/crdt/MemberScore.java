@@ -10,6 +10,7 @@ import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Sums;
+import io.minidote.crdt.entries.EntryBase;
 import io.minidote.crdt.entries.EntryForm;
 import org.jspecify.annotations.Nullable;
 
@@ -38,16 +39,6 @@ record MemberScore(Adjusted<Given> adjusted, double shown) implements Weighed {
         return adjusted.totals().isEmpty()
                 ? shown.value().number()
                 : Sums.toDouble(ConcurrentScores.number(adjusted, shown));
-    }
-
-    /// The score of the [plain][EntryForm#skipPlain] entry that was just read. Two counts of 0
-    /// follow it.
-    static double ofPlain(CausalReader in) {
-        var end = in.position();
-        in.returnTo(end - Long.BYTES - 2);
-        var score = Double.longBitsToDouble(in.readLong());
-        in.returnTo(end);
-        return score;
     }
 
     boolean exists() {
@@ -86,19 +77,26 @@ record MemberScore(Adjusted<Given> adjusted, double shown) implements Weighed {
         }
 
         @Override
-        public int skipPlain(CausalReader in) {
-            if (!in.skip(1) || in.skip(0)) {
-                return NOT_PLAIN;
+        public EntryBase baseOf(MemberScore score) {
+            return EntryBase.of(score.adjusted.asPlain());
+        }
+
+        /// A score that is not plain begins with 0.
+        @Override
+        public void writeKept(Bytes member, MemberScore score, EntryBase base, CausalWriter out) {
+            var plain = score.adjusted.asPlain();
+            if (plain == null) {
+                out.writeByte(0);
+                write(member, score, out);
+            } else {
+                base.writeStamp(plain, out);
+                ScoredSetType.writeGiven(out, plain.value().value());
             }
-            var dotAt = in.position();
-            in.readReplica();
-            in.readCounter();
-            in.readTime();
-            return ScoredSetType.readGiven(in) instanceof ScoredSet.Score
-                            && in.skip(0)
-                            && in.skip(0)
-                    ? dotAt
-                    : NOT_PLAIN;
+        }
+
+        @Override
+        public MemberScore readKept(Bytes member, EntryBase base, CausalReader in) {
+            return in.skip(0) ? read(member, in) : of(base.readPlain(in, ScoredSetType::readGiven));
         }
 
         @Override

@@ -13,6 +13,8 @@ import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.StreamGroup.Delivery;
 import io.minidote.crdt.StreamGroup.Pending;
 import io.minidote.crdt.dots.DotFun;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -299,5 +301,27 @@ public final class PendingEntries implements Iterable<Pending>, Weighed {
     @Override
     public String toString() {
         return slice(0, size()).toString();
+    }
+
+    void writeImage(ImageWriter image) {
+        image.tree(all);
+        numbers.write(image.item());
+        image.count(owned.size());
+        owned.forEach((consumer, ids) -> {
+            image.item(consumer);
+            image.tree(ids);
+        });
+        image.tree(contested);
+    }
+
+    static PendingEntries readImage(ImageReader image) {
+        var all = image.tree(ByteTree.EMPTY);
+        var numbers = ReplicaNumbers.read(image.item());
+        var owned = PersistentMap.<Bytes, ByteTree>empty().builder();
+        for (var left = image.count(); left > 0; left--) {
+            owned.put(image.itemBytes(), image.tree(ByteTree.EMPTY));
+        }
+        var contested = image.tree(ByteTree.EMPTY);
+        return all.isEmpty() ? EMPTY : new PendingEntries(all, numbers, owned.build(), contested);
     }
 }

@@ -5,6 +5,8 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.dots.Codes;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.List;
 
 /// The operations and the codec of a [RecursiveResetMap].
@@ -109,6 +111,16 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     @Override
     public void writeState(RecursiveResetMap state, CausalWriter out) {
         state.fields().write(out);
+    }
+
+    @Override
+    public void writeImage(RecursiveResetMap state, ImageWriter image) {
+        state.fields().writeImage(image);
+    }
+
+    @Override
+    public RecursiveResetMap readImage(ImageReader image) {
+        return new RecursiveResetMap(Fields.readImage(image));
     }
 
     @Override

@@ -14,6 +14,8 @@ import io.minidote.crdt.dots.DotMap;
 import io.minidote.crdt.dots.RemoveWinsDots;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Waits;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -198,6 +200,27 @@ public record RemoveWinsSet(
                 out.writeBytes(entry.getKey());
                 entry.getValue().write(out);
             }
+        }
+
+        @Override
+        public void writeImage(RemoveWinsSet state, ImageWriter image) {
+            DotMap.writeImage(state.live, image);
+            image.count(state.removed.size());
+            state.removed.forEach((element, dots) -> dots.write(image.item(element)));
+        }
+
+        @Override
+        public RemoveWinsSet readImage(ImageReader image) {
+            var state =
+                    new RemoveWinsSet(DotMap.readImage(image), PersistentMap.empty(), Waits.none());
+            for (var left = image.count(); left > 0; left--) {
+                state =
+                        state.with(
+                                image.itemBytes(),
+                                RemoveWinsDots.NOTHING,
+                                RemoveWinsDots.read(image.rest()));
+            }
+            return state;
         }
 
         @Override

@@ -18,8 +18,11 @@ import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Seen;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.entries.EntryImage;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryReader;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -361,7 +364,8 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     @Override
     public ScoredSet readKept(CausalReader in) {
-        return new ScoredSet(EntryMap.readKept(MemberScore.FORM, in), ByteTree.read(in));
+        return new ScoredSet(
+                EntryMap.readKept(MemberScore.FORM, in), ByteTree.read(in, ByteTree.EMPTY));
     }
 
     @Override
@@ -370,15 +374,25 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     }
 
     @Override
+    public void writeImage(ScoredSet state, ImageWriter image) {
+        EntryImage.write(state.members(), image);
+        image.tree(state.ranks());
+    }
+
+    @Override
+    public ScoredSet readImage(ImageReader image) {
+        var members = EntryImage.read(ScoredSet.EMPTY.members(), image);
+        var ranks = image.tree(ByteTree.EMPTY);
+        image.require(ranks.size() <= members.size(), "a member for each rank");
+        return members.size() == 0 ? ScoredSet.EMPTY : new ScoredSet(members, ranks);
+    }
+
+    @Override
     public ScoredSet readState(CausalReader in) {
         var reader = new EntryReader<>(MemberScore.FORM, "members", in);
         var ranks = new TreeLoader(ByteTree.EMPTY, reader.count());
         var name = new ByteWriter();
-        reader.onPlain((start, nameTo) -> {
-            name.clear();
-            name.writeRaw(in.all(), start, nameTo);
-            ranks.add(Ranking.order(MemberScore.ofPlain(in)), name);
-        });
+
         BiConsumer<Bytes, MemberScore> rank =
                 (member, score) -> {
                     if (score.exists()) {

@@ -18,6 +18,8 @@ import io.minidote.crdt.sequence.Names;
 import io.minidote.crdt.sequence.Position;
 import io.minidote.crdt.sequence.RunCodec;
 import io.minidote.crdt.sequence.Runs;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -311,6 +313,16 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
     @Override
     public void writeState(Sequence state, CausalWriter out) {
         RunCodec.writeAll(state.runs(), out, elements -> Elements.write(elements, out));
+    }
+
+    @Override
+    public void writeImage(Sequence state, ImageWriter image) {
+        state.runs().writeImage(image);
+    }
+
+    @Override
+    public Sequence readImage(ImageReader image) {
+        return Sequence.of(Runs.readImage(image));
     }
 
     @Override

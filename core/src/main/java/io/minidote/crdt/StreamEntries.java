@@ -16,10 +16,10 @@ public final class StreamEntries implements Weighed {
 
     static final StreamEntries EMPTY = new StreamEntries(StreamNode.NONE, StreamNode.NONE);
 
-    private final StreamNode older;
-    private final Loose newest;
+    final StreamNode older;
+    final Loose newest;
 
-    private StreamEntries(StreamNode older, Loose newest) {
+    StreamEntries(StreamNode older, Loose newest) {
         this.older = older;
         this.newest = newest;
     }

@@ -7,6 +7,8 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaId;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.Arrays;
 import java.util.List;
 
@@ -245,5 +247,37 @@ final class StreamLeaf extends StreamNode.Leaf {
                 + Weighed.list(heard)
                 + Weighed.array((long) Long.BYTES * table.length)
                 + words.weight();
+    }
+
+    void writeImage(ImageWriter image) {
+        var out = image.item(words);
+        out.writeDots(DotSet.of(heard));
+        out.writeVarint(rows);
+        out.writeInt(live);
+        out.writeVarint(table.length);
+        for (var word : table) {
+            out.writeLong(word);
+        }
+    }
+
+    static StreamLeaf readImage(ReplicaId replica, ImageReader image) {
+        var words = image.itemBytes();
+        var in = image.rest();
+        var heard = in.readDots().list();
+        var rows = (int) in.readVarint(MOST, "rows");
+        var live = in.readInt();
+        var table = new long[in.readCount("numbers")];
+        Arrays.setAll(table, _ -> in.readLong());
+        in.require(
+                live != 0 && Integer.toUnsignedLong(live) >>> rows == 0,
+                "entries within their rows");
+        var leaf = new StreamLeaf(replica, heard, table, words, rows, live);
+        for (var row = 0; row < rows; row++) {
+            in.require(
+                    Long.compareUnsigned(leaf.number(START, row), words.length()) <= 0
+                            && Long.compareUnsigned(leaf.number(LENGTH, row), HEAVIEST) <= 0,
+                    "entries within their leaf");
+        }
+        return leaf;
     }
 }

@@ -10,6 +10,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotFun;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -366,12 +368,12 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
         return in.readVarint(Long.MAX_VALUE, "a number");
     }
 
-    private static void writeId(CausalWriter out, StreamId id) {
+    static void writeId(CausalWriter out, StreamId id) {
         out.writeVarint(id.millis());
         out.writeVarint(id.sequence());
     }
 
-    private static StreamId readId(CausalReader in) {
+    static StreamId readId(CausalReader in) {
         return new StreamId(in.readVarint(), in.readVarint());
     }
 
@@ -422,14 +424,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     }
 
     private static void writeGroup(CausalWriter out, StreamGroup group) {
-        group.places()
-                .write(
-                        out,
-                        (to, place) -> {
-                            writeId(to, place.last());
-                            to.writeClock(place.skipped());
-                            to.writeClock(place.done());
-                        });
+        group.places().write(out, StreamType::writePlace);
         out.writeVarint(group.consumers().size());
         for (var consumer : group.consumers().sorted(Comparator.naturalOrder())) {
             out.writeBytes(consumer.getKey());
@@ -451,6 +446,16 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     }
 
     @Override
+    public void writeImage(EntryStream state, ImageWriter image) {
+        StreamImage.write(state, image);
+    }
+
+    @Override
+    public EntryStream readImage(ImageReader image) {
+        return StreamImage.read(image);
+    }
+
+    @Override
     public EntryStream readState(CausalReader in) {
         var lanes = in.readAscending("lanes", StreamType::readLane, StreamLane::replica);
         var groups = PersistentMap.<Bytes, GroupCreations>empty().builder();
@@ -467,8 +472,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
         return new EntryStream(lanes, groups.build());
     }
 
-    private static <V extends Weighed> DotFun<V> readSome(
-            CausalReader in, Function<CausalReader, V> read) {
+    static <V extends Weighed> DotFun<V> readSome(CausalReader in, Function<CausalReader, V> read) {
         var start = in.position();
         var some = DotFun.read(in, read);
         if (some.isEmpty()) {
@@ -506,12 +510,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     }
 
     private static StreamGroup readGroup(CausalReader in) {
-        DotFun<StreamGroup.Place> places =
-                DotFun.read(
-                        in,
-                        reader ->
-                                new StreamGroup.Place(
-                                        readId(reader), reader.readClock(), reader.readClock()));
+        var places = DotFun.read(in, StreamType::readPlace);
         var consumers = PersistentMap.<Bytes, DotFun<StreamGroup.Seen>>empty().builder();
         for (var consumer :
                 in.readAscending(
@@ -540,5 +539,15 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     static StreamGroup.Delivery readDelivery(CausalReader in) {
         return new StreamGroup.Delivery(
                 in.readBytes(), readNumber(in), readNumber(in), in.readTime());
+    }
+
+    static void writePlace(CausalWriter out, StreamGroup.Place place) {
+        writeId(out, place.last());
+        out.writeClock(place.skipped());
+        out.writeClock(place.done());
+    }
+
+    static StreamGroup.Place readPlace(CausalReader in) {
+        return new StreamGroup.Place(readId(in), in.readClock(), in.readClock());
     }
 }

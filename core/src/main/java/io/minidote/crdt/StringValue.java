@@ -3,8 +3,6 @@ package io.minidote.crdt;
 import io.minidote.base.Bytes;
 import io.minidote.base.PatchedBytes;
 import io.minidote.base.Weighed;
-import io.minidote.clock.CausalReader;
-import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
@@ -290,21 +288,6 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                 && only.value().bases().isEmpty();
     }
 
-    /// The stamp that [#writePlain] needs beside the bytes; empty unless this is a plain string.
-    public Optional<Stamp> plainStamp() {
-        return isPlain() ? assignment().map(StringValue::stamp) : Optional.empty();
-    }
-
-    private static Stamp stamp(DotFun.Entry<Adjusted.Assigned<Bytes>> only) {
-        return new Stamp(only.dot(), only.dot(), VectorClock.EMPTY, only.value().time());
-    }
-
-    /// Writes a plain string, in the format of its type. Its assignment must have seen all earlier
-    /// updates.
-    public static void writePlain(Bytes bytes, Stamp stamp, CausalWriter out) {
-        StringValueType.writePlain(bytes, stamp, out);
-    }
-
     /// The visible assignment; empty if edits have become one.
     Optional<DotFun.Entry<Adjusted.Assigned<Bytes>>> assignment() {
         var newest = DotFun.newest(adjusted.assigned());
@@ -465,13 +448,6 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     @Override
     public boolean isUnstable() {
         return adjusted.isUnstable() || !edits.isEmpty() && !edits.awaits(on(adjusted)).isEmpty();
-    }
-
-    /// Skips a plain string of a replica that has a number, in bytes that may be malformed.
-    ///
-    /// @return false if it is another or a longer string; the position is then anywhere in it
-    public static boolean checkPlain(CausalReader in, int longest) {
-        return StringValueType.checkPlain(in, longest);
     }
 
     /// The bytes of the value from `from` up to, not including, `to`.

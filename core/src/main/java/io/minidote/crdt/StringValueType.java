@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -11,7 +10,8 @@ import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.MixedSum;
 import io.minidote.crdt.dots.OriginTotals;
-import io.minidote.crdt.dots.Stamp;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.List;
 import java.util.Optional;
 
@@ -308,111 +308,51 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
     @Override
     public void writeState(StringValue state, CausalWriter out) {
         state.adjusted().write(out, CausalWriter::writeBytes, Codes.Sum.MIXED);
-        state.edits().write(out);
+        state.edits().write(() -> out);
+    }
+
+    @Override
+    public void writeImage(StringValue state, ImageWriter image) {
+        state.adjusted().write(image.item(), (_, value) -> image.bytes(value), Codes.Sum.MIXED);
+        state.edits().write(image::item);
+    }
+
+    @Override
+    public StringValue readImage(ImageReader image) {
+        return new StringValue(
+                Adjusted.read(image.item(), _ -> image.bytes(), Codes.Sum.MIXED),
+                Edits.read(image::item));
     }
 
     @Override
     public StringValue readState(CausalReader in) {
         return new StringValue(
-                Adjusted.read(in, CausalReader::readBytes, Codes.Sum.MIXED), Edits.read(in));
+                Adjusted.read(in, CausalReader::readBytes, Codes.Sum.MIXED), Edits.read(() -> in));
     }
 
+    /// Nearly all strings are plain. They begin with their counter, and all others with 0.
     @Override
     public void writeKept(StringValue state, CausalWriter out) {
         if (state.isPlain()
                 && state.adjusted().assigned()
                         instanceof DotFun.Entry<Adjusted.Assigned<Bytes>> only) {
-            out.writeVarint(1);
-            out.writeReplica(only.replica());
             out.writeVarint(only.counter());
-            writeAssigned(only.value().value(), only.value().packed(), out);
+            out.writeReplica(only.replica());
+            out.writeVarint(only.value().packed());
+            out.writeBytes(only.value().value());
         } else {
+            out.writeVarint(0);
             writeState(state, out);
         }
     }
 
-    /// The bytes are those of [#writeState]. Nearly all strings are plain, and need few of its
-    /// steps.
     @Override
     public StringValue readKept(CausalReader in) {
-        var start = in.position();
-        if (in.skip(1)) {
-            var only =
-                    new DotFun.Entry<>(
-                            in.readReplica(),
-                            in.readVarint(),
-                            new Adjusted.Assigned<>(in.readVarint(), in.readBytes(), List.of()));
-            if (skipsNothings(in)) {
-                return new StringValue(new Adjusted<>(only, OriginTotals.NONE), Edits.NONE);
-            }
-            in.returnTo(start);
-        }
-        return readState(in);
-    }
-
-    /// Copies a plain string, as nearly all are, without creating a [StringValue].
-    @Override
-    public void copyState(CausalReader in, CausalWriter out) {
-        var start = in.position();
-        if (in.skip(1)) {
-            var replica = in.readReplica();
-            var from = in.position();
-            in.readVarint(); // counter
-            in.readVarint(); // time
-            var length = (int) in.readVarint();
-            in.returnTo(in.position() + length);
-            if (skipsNothings(in)) {
-                out.writeVarint(1);
-                out.writeReplica(replica);
-                out.writeRaw(in.all(), from, in.position());
-                return;
-            }
-        }
-        in.returnTo(start);
-        writeState(readState(in), out);
-    }
-
-    /// See [StringValue#checkPlain].
-    static boolean checkPlain(CausalReader in, int longest) {
-        if (!in.skip(1) || in.skip(0)) {
-            return false;
-        }
-        in.readReplica();
-        in.readCounter();
-        in.readTime();
-        var length = in.readVarint();
-        if (length < 0 || length > Math.min(longest, in.remaining())) {
-            return false;
-        }
-        in.returnTo(in.position() + (int) length);
-        return skipsNothings(in);
-    }
-
-    /// See [StringValue#writePlain].
-    static void writePlain(Bytes bytes, Stamp stamp, CausalWriter out) {
-        out.writeVarint(1);
-        out.writeReplica(stamp.dot().replica());
-        out.writeVarint(stamp.dot().counter());
-        writeAssigned(bytes, stamp.time().packed(), out);
-    }
-
-    /// Writes what follows the dot in a plain string.
-    static void writeAssigned(Bytes bytes, long time, CausalWriter out) {
-        out.writeVarint(time);
-        out.writeBytes(bytes);
-        for (var i = 0; i < 3; i++) {
-            out.writeVarint(0); // as skipsNothings reads them
-        }
-    }
-
-    /// Skips three counts of 0: the increments that the assignment has seen, other increments, and
-    /// edits.
-    private static boolean skipsNothings(ByteReader in) {
-        for (var i = 0; i < 3; i++) {
-            if (!in.skip(0)) {
-                return false;
-            }
-        }
-        return true;
+        var counter = in.readVarint();
+        return counter == 0
+                ? readState(in)
+                : new StringValue(
+                        Adjusted.plain(in.readReplica(), counter, in.readVarint(), in.readBytes()),
+                        Edits.NONE);
     }
 }

@@ -11,6 +11,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotMap;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -214,6 +216,23 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
             state.live.write(out, CausalWriter::writeBytes);
             out.writeVarint(state.removed.size());
             state.removedElements().forEach(out::writeBytes);
+        }
+
+        @Override
+        public void writeImage(TwoPhaseSet state, ImageWriter image) {
+            DotMap.writeImage(state.live, image);
+            image.count(state.removed.size());
+            state.removed.forEach((element, _) -> image.item(element));
+        }
+
+        @Override
+        public TwoPhaseSet readImage(ImageReader image) {
+            var live = DotMap.readImage(image);
+            var removed = PersistentMap.<Bytes, Removed>empty().builder();
+            for (var left = image.count(); left > 0; left--) {
+                removed.put(image.itemBytes(), Removed.FOR_EVER);
+            }
+            return new TwoPhaseSet(live, removed.build());
         }
 
         @Override

@@ -159,7 +159,7 @@ final class MergeHandler {
                 current.merge.slice(
                         context.delivered(), budget, current.drafts ? objects::add : _ -> {});
         if (!isFirst || !isComplete) {
-            context.outbox.emit(new Action.Draft(slices, objects));
+            context.outbox.emit(new Action.Draft(slices, objects, context.state.level()));
         }
         if (isComplete) {
             adopt(current, !isFirst);

@@ -114,15 +114,9 @@ public final class Objects implements Weighed {
     /// An object and its key.
     public record Entry<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, S state) {
 
-        /// Reads the state of an object, which must not be the empty one.
         public static <S extends Crdt<S, O, E>, O, E> Entry<S, O, E> read(
                 Key<S, O, E> key, CausalReader in) {
-            var start = in.position();
-            var state = key.type().readState(in);
-            if (state.equals(key.type().empty())) {
-                throw in.malformed(start, "an object", "nothing at " + key);
-            }
-            return new Entry<>(key, state);
+            return new Entry<>(key, key.type().readState(in));
         }
 
         /// The lowest format level that has the state.
@@ -292,54 +286,6 @@ public final class Objects implements Weighed {
                 index = 0;
             }
             return slot.entry(bucket, key, slot.type(index++));
-        }
-    }
-
-    /// Receives objects one after the other. Those that are kept as bytes are passed as bytes.
-    public interface Sink {
-
-        boolean isFull();
-
-        <S extends Crdt<S, O, E>, O, E> void accept(Key<S, O, E> key, S state);
-
-        /// @param state as the type has written it; the sink has to read all of it
-        /// @param isAll whether the state is known to end with the input
-        <S extends Crdt<S, O, E>, O, E> void accept(
-                Key<S, O, E> key, CausalReader state, boolean isAll);
-    }
-
-    /// Passes the objects of a bucket to a sink, key by key, until it is full.
-    ///
-    /// @param place 0 for the beginning
-    /// @return the place to continue at; 0 at the end
-    public long send(Bytes bucket, long place, Sink sink) {
-        return keys(bucket).send(place, new SlotSink(bucket, sink));
-    }
-
-    private record SlotSink(Bytes bucket, Sink sink) implements KeyMap.Sink<Slot> {
-
-        @Override
-        public boolean isFull() {
-            return sink.isFull();
-        }
-
-        @Override
-        public void accept(Bytes key, Slot slot) {
-            slot.forEach(bucket, key, entry -> accept(entry));
-        }
-
-        private <S extends Crdt<S, O, E>, O, E> void accept(Entry<S, O, E> entry) {
-            sink.accept(entry.key(), entry.state());
-        }
-
-        @Override
-        public void accept(Bytes key, CausalReader slot, int mark) {
-            while (slot.remaining() > 0) {
-                sink.accept(
-                        new Key<>(bucket, key, SlotForm.readType(slot)),
-                        slot,
-                        mark == SlotForm.PLAIN_STRING);
-            }
         }
     }
 

@@ -11,8 +11,6 @@ import io.minidote.membership.Upgrade;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;
 import io.minidote.store.Tables;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -145,37 +143,38 @@ public final class ObjectsBuilder implements Weighed {
         return slot(key.bucket(), key.key()).get(key.type(), time);
     }
 
-    /// Adds the records of a snapshot without decoding them, if their bucket is or becomes a table.
+    /// See [KeyMap.Editor#load].
     ///
-    /// @return the objects that are not added: their keys are in use, or share a place
-    public List<Objects.Entry<?, ?, ?>> load(SavedObjects saved) {
-        var name = saved.bucket();
-        beginLoading(name, saved.size());
+    /// @param slot the objects in `record`
+    public boolean load(Bytes name, Bytes key, Bytes record, Slot slot) {
         var keys = touch(name);
-        var before = keys.size();
-        weight -= weight(name, before, keys);
-        var left = new ArrayList<Objects.Entry<?, ?, ?>>();
-        var records = saved.records();
-        count(KeyCount.NONE, saved.count());
-        var indexWeight = new long[] {saved.indexWeight()};
-        keys.load(
-                records,
-                record -> {
-                    var slot = FORM.read(records.value(record));
-                    count(slot.count(HybridTime.ZERO), KeyCount.NONE);
-                    indexWeight[0] -= slot.indexWeight();
-                    slot.forEach(name, records.key(record), left::add);
-                });
-        weight += weight(name, keys.size(), keys);
-        weight += latest.orElseThrow().isWeighed() ? indexWeight[0] : 0;
-        return left;
+        var weighed = keys.isEmpty() ? 0 : PersistentMap.weight(name, keys);
+        if (!keys.load(key, record, FORM.mark(slot))) {
+            return false;
+        }
+        account(weighed, Slot.EMPTY, slot);
+        return true;
     }
 
-    /// A copy of the [numbers][KeyMap.Editor#numbers] of the bucket that was used last.
-    public ReplicaNumbers numbers() {
-        var copy = new ReplicaNumbers();
-        latest.ifPresent(bucket -> copy.extendTo(bucket.keys().numbers()));
-        return copy;
+    /// Weighs and counts the change of a key of the [#latest] bucket.
+    ///
+    /// @param weighed the bucket before the change
+    private void account(long weighed, Slot old, Slot young) {
+        var bucket = latest.orElseThrow();
+        if (bucket.isWeighed()) {
+            weight +=
+                    (bucket.keys().isEmpty()
+                                    ? 0
+                                    : PersistentMap.weight(bucket.name(), bucket.keys()))
+                            - weighed;
+            weight += young.indexWeight() - old.indexWeight();
+        }
+        count(old.count(counted), young.count(counted));
+    }
+
+    /// See [KeyMap.Editor#adopt].
+    public boolean adopt(Bytes bucket, ReplicaNumbers numbers) {
+        return touch(bucket).adopt(numbers);
     }
 
     /// Announces keys of a saved state, which has one bucket after the other. A large bucket
@@ -214,11 +213,7 @@ public final class ObjectsBuilder implements Weighed {
             keys.put(key, young);
         }
 
-        if (latest.orElseThrow().isWeighed()) {
-            weight += (keys.isEmpty() ? 0 : PersistentMap.weight(name, keys)) - weighed;
-            weight += young.indexWeight() - old.indexWeight();
-        }
-        count(old.count(counted), young.count(counted));
+        account(weighed, old, young);
         latestKey = key;
         latestSlot = young;
         return keys.size() - before;

@@ -3,7 +3,9 @@ package io.minidote.state;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -47,7 +49,7 @@ public final class Slot implements Weighed {
 
     private static final long DELETED_WEIGHT = 100;
     private static final long EXPIRING_FIELDS_WEIGHT = 48;
-    static final long EXPIRING_WEIGHT = 24;
+    private static final long EXPIRING_WEIGHT = 24;
 
     private static final List<DataType<?, ?, ?>> LASTING =
             DataTypes.ALL.stream()
@@ -68,6 +70,25 @@ public final class Slot implements Weighed {
         this.objects = objects;
         expiry = find(Expiry.TYPE) instanceof Expiry lives ? lives : Expiry.EMPTY;
         deadline = expiry == Expiry.EMPTY ? Long.MAX_VALUE : expiry.end(get(StringValue.TYPE));
+    }
+
+    /// Reads and checks the value of a record from a snapshot.
+    public static Slot read(Bytes record, ReplicaNumbers numbers) {
+        var known = numbers.size();
+        var in = new CausalReader(record, numbers);
+        in.distrust();
+        var slot = ObjectsBuilder.FORM.read(in);
+        in.require(numbers.size() == known, "replicas as numbers");
+        for (var i = 0; i < slot.size(); i++) {
+            in.require(
+                    i == 0 || DataTypes.number(slot.type(i - 1)) < DataTypes.number(slot.type(i)),
+                    "types in their order");
+            in.require(
+                    slot.state(i).exists() || !slot.state(i).equals(slot.type(i).empty()),
+                    "an object");
+        }
+        var _ = slot.indexes();
+        return slot;
     }
 
     /// The number of objects.
@@ -398,7 +419,7 @@ public final class Slot implements Weighed {
     }
 
     /// Passes each object to `action`.
-    void forEach(Bytes bucket, Bytes key, Consumer<Objects.Entry<?, ?, ?>> action) {
+    public void forEach(Bytes bucket, Bytes key, Consumer<Objects.Entry<?, ?, ?>> action) {
         for (var i = 0; i < size(); i++) {
             action.accept(entry(bucket, key, type(i)));
         }

@@ -7,28 +7,18 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.KeptExpiry;
-import io.minidote.crdt.StringValue;
 import io.minidote.store.Form;
 import java.util.Arrays;
 
 /// The objects of a key as bytes: the number of each type and the state as that type writes it.
 final class SlotForm implements Form<Slot> {
 
-    /// The number of [StringValue#TYPE], which takes one byte.
-    private static final int STRING = DataTypes.number(StringValue.TYPE);
-
-    /// The mark of a slot that has a plain string and nothing else.
-    static final int PLAIN_STRING = 1;
-
-    /// The mark of a slot with one other visible object that is in no index.
-    static final int UNINDEXED = 2;
+    /// The mark of a slot with one visible object that is in no index.
+    static final int UNINDEXED = 1;
 
     /// The mark of a visible slot that is in no index but that of expiring keys, and whose bytes
     /// [end with its deadline][KeptExpiry#deadline].
-    static final int EXPIRING = 3;
-
-    /// Maximum length of a string that is written without its object.
-    static final int LONGEST_PLAIN = 8 << 10;
+    static final int EXPIRING = 2;
 
     @Override
     public int mark(Slot slot) {
@@ -39,16 +29,8 @@ final class SlotForm implements Form<Slot> {
                     ? EXPIRING
                     : 0;
         }
-        if (slot.state(0) instanceof StringValue string && string.isPlain()) {
-            return PLAIN_STRING;
-        }
-        return slot.state(0).exists() ? UNINDEXED : 0;
-    }
 
-    /// Writes a slot with the plain string that follows in a saved state.
-    static void copyPlainString(CausalReader in, CausalWriter out) {
-        out.writeVarint(STRING);
-        StringValue.TYPE.copyState(in, out);
+        return slot.state(0).exists() ? UNINDEXED : 0;
     }
 
     @Override
@@ -74,7 +56,7 @@ final class SlotForm implements Form<Slot> {
         return out.length() - before <= longest;
     }
 
-    static DataType<?, ?, ?> readType(CausalReader in) {
+    private static DataType<?, ?, ?> readType(CausalReader in) {
         return DataTypes.numbered((int) in.readVarint()).orElseThrow();
     }
 

@@ -133,29 +133,6 @@ final class Blocks {
         return block;
     }
 
-    /// Takes another chunk unless the newest has unused bytes for a block.
-    ///
-    /// @return its unused bytes
-    int makeRoom(int bytes) {
-        latest = kind(bytes);
-        if ((end - next) * UNIT < bytes) {
-            free.cut(next, end - next);
-            addChunk(bytes / UNIT);
-        }
-        return (end - next) * UNIT;
-    }
-
-    /// Copies whole blocks into the unused bytes of the newest chunk.
-    ///
-    /// @return the address of the first
-    int append(byte[] blocks, int from, int length) {
-        var first = next;
-        chunk(first).put(offset(first), blocks, from, length);
-        next += length / UNIT;
-        used += length;
-        return first;
-    }
-
     /// A kind with a free block that is larger, or 0. Joins free blocks before the table takes more
     /// memory, if a quarter of what it has is free. Not more often than it has given out a
     /// sixteenth, as looking at all free blocks takes time.

@@ -3,7 +3,6 @@ package io.minidote.store;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
-import io.minidote.clock.CausalReader;
 import io.minidote.clock.ReplicaNumbers;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -12,10 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.function.BiConsumer;
-import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /// The keys of one bucket and their values at one moment. It never changes, any thread may read it,
 /// and it need not be closed.
@@ -80,25 +77,20 @@ public interface KeyMap<V extends Weighed> extends Weighed {
     /// Receives entries one after the other. Values that are kept as bytes are passed as bytes.
     interface Sink<V> {
 
-        /// Whether it accepts no more entries for now.
-        boolean isFull();
-
         void accept(Bytes key, V value);
 
-        /// @param value as the [Form] of the map has written it
-        /// @param mark see [Form#mark]
-        void accept(Bytes key, CausalReader value, int mark);
+        /// @param value as the [Form] of the map has written it, with its [KeyMap#numbers]
+        void acceptBytes(Bytes key, Bytes value);
     }
 
-    /// Hands entries to a sink in the order of their places, until it is full.
-    ///
-    /// @return the place to continue at; [PersistentMap#START] at the end
-    default long send(long place, Sink<V> sink) {
-        var next = place;
-        do {
-            next = walk(next, 1, sink::accept);
-        } while (next != PersistentMap.START && !sink.isFull());
-        return next;
+    /// Hands all entries to a sink, in the order of their places.
+    default void send(Sink<V> sink) {
+        entries().forEach(entry -> sink.accept(entry.getKey(), entry.getValue()));
+    }
+
+    /// The numbers that values in bytes have for replicas.
+    default ReplicaNumbers numbers() {
+        return ReplicaNumbers.NONE;
     }
 
     default void forEach(BiConsumer<? super Bytes, ? super V> action) {
@@ -183,16 +175,17 @@ public interface KeyMap<V extends Weighed> extends Weighed {
                                     });
         }
 
-        /// The numbers that records have for replicas. A batch with these is loaded fastest.
-        default ReplicaNumbers numbers() {
-            return ReplicaNumbers.NONE;
+        /// Continues with the numbers of another map, if it can. Then it may [#load] that map's
+        /// bytes.
+        default boolean adopt(ReplicaNumbers numbers) {
+            return false;
         }
 
-        /// Adds the keys of a batch that are absent, as far as their values can stay bytes.
+        /// Adds a key with a value as bytes, unless its place is in use or the value is too long.
         ///
-        /// @param left is told the index of each other record, and must not use this editor
-        default void load(RecordBatch batch, IntConsumer left) {
-            IntStream.range(0, batch.size()).forEach(left);
+        /// @param mark see [Form#mark]
+        default boolean load(Bytes key, Bytes value, int mark) {
+            return false;
         }
 
         int size();

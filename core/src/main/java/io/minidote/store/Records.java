@@ -240,18 +240,6 @@ final class Records {
         return (long) previous << 32 | (long) keyLength << 16 | valueLength;
     }
 
-    /// Writes the header of a record whose value is bytes, and which replaces none, to an array.
-    static void writeHeader(
-            byte[] to, int at, long version, int mark, int keyLength, int valueLength) {
-        var first = version << 16 | mark << 8 | BYTES;
-        var second = second(0, keyLength, valueLength);
-        for (var i = 0; i < Long.BYTES; i++) {
-            var place = at + (IS_LITTLE_ENDIAN ? i : Long.BYTES - 1 - i);
-            to[place] = (byte) (first >>> i * Byte.SIZE);
-            to[place + Long.BYTES] = (byte) (second >>> i * Byte.SIZE);
-        }
-    }
-
     /// Replaces the bytes of a record that no reader's version covers, if its block has room.
     boolean overwrite(Header record, int mark, ByteWriter value) {
         var keyLength = record.keyLength();

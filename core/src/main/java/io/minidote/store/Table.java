@@ -9,7 +9,6 @@ import io.minidote.clock.ReplicaNumbers;
 import java.lang.ref.WeakReference;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import java.util.function.IntConsumer;
 
 /// All versions of a large bucket in one hash table, whose entries are bytes outside the heap.
 ///
@@ -54,7 +53,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     private final CausalWriter value = new CausalWriter(replicas);
 
     /// The version of the current changes. Views have earlier ones.
-    private long version = RecordBatch.VERSION;
+    private long version = 1;
 
     private int size;
 
@@ -252,33 +251,23 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     }
 
     @Override
-    public ReplicaNumbers numbers() {
+    public boolean adopt(ReplicaNumbers numbers) {
+        return replicas.extendTo(numbers);
+    }
+
+    ReplicaNumbers numbers() {
         return replicas;
     }
 
     @Override
-    public void load(RecordBatch batch, IntConsumer left) {
-        if (!hasViews && replicas.extendTo(batch.numbers())) {
-            var loader = new TableLoader(records.blocks, places, batch, left);
-            loader.load();
-            for (var i = 0; i < batch.size(); i++) {
-                reader.noteMark(batch.place(i), batch.mark(i));
-            }
-            size += loader.count();
-            changes += loader.count();
-            recordWeight += loader.bytes() + (long) SLOT * loader.count();
-            isLocated = false;
-            return;
+    public boolean load(Bytes key, Bytes bytes, int mark) {
+        if (locate(key) != 0 || !records.fits(key.length(), bytes.length())) {
+            return false;
         }
-        for (var i = 0; i < batch.size(); i++) {
-            var key = batch.key(i);
-            locate(key);
-            if (header.form() == Records.GONE) {
-                putAlone(key, form.read(batch.value(i)));
-            } else {
-                left.accept(i);
-            }
-        }
+        value.clear();
+        value.writeRaw(bytes);
+        writeBytes(key, mark);
+        return true;
     }
 
     private void putAll(PersistentMap<Bytes, V> all) {

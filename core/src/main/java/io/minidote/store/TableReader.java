@@ -28,10 +28,6 @@ final class TableReader<V extends Weighed> {
     /// No record ever had a higher mark.
     private volatile int highestMark;
 
-    /// Never used: without it the compiler would remove the loads in [#send].
-    @SuppressWarnings("UnusedVariable")
-    private long fetched;
-
     TableReader(
             Form<V> form,
             ReplicaNumbers replicas,
@@ -241,53 +237,33 @@ final class TableReader<V extends Weighed> {
     }
 
     /// See [KeyMap#send].
-    long send(long version, Boxes.Version boxes, long from, KeyMap.Sink<V> sink) {
-        var sending = new Sending(version, boxes, sink);
-        places.walk((int) from, sending);
-        fetched = sending.loaded;
-        return sending.next;
-    }
+    void send(long version, Boxes.Version boxes, KeyMap.Sink<V> sink) {
+        places.walk(
+                0,
+                new Places.Visitor() {
+                    /// Never used: without it the compiler would remove the loads.
+                    @SuppressWarnings("UnusedVariable")
+                    private long fetched;
 
-    private final class Sending implements Places.Visitor {
+                    @Override
+                    public void expect(int[] next) {
+                        fetched += records.load(next, next.length);
+                    }
 
-        private final long version;
-        private final Boxes.Version boxes;
-        private final KeyMap.Sink<V> sink;
-        private long next = PersistentMap.START;
-        private long loaded;
-
-        Sending(long version, Boxes.Version boxes, KeyMap.Sink<V> sink) {
-            this.version = version;
-            this.boxes = boxes;
-            this.sink = sink;
-        }
-
-        @Override
-        public void expect(int[] next) {
-            loaded += records.load(next, next.length);
-        }
-
-        @Override
-        public boolean visit(int place) {
-            var record = asOf(place, version);
-            if (count(record, boxes) > 0) {
-                if (sink.isFull()) {
-                    next = Integer.toUnsignedLong(place);
-                    return false;
-                }
-                send(record, boxes, sink);
-            }
-            return true;
-        }
+                    @Override
+                    public boolean visit(int place) {
+                        var record = asOf(place, version);
+                        if (count(record, boxes) > 0) {
+                            send(record, boxes, sink);
+                        }
+                        return true;
+                    }
+                });
     }
 
     private void send(int record, Boxes.Version boxes, KeyMap.Sink<V> sink) {
         switch (records.form(record)) {
-            case Records.BYTES ->
-                    sink.accept(
-                            records.key(record),
-                            new CausalReader(records.value(record), replicas),
-                            records.mark(record));
+            case Records.BYTES -> sink.acceptBytes(records.key(record), records.value(record));
             case Records.BOXED -> sink.accept(records.key(record), boxed(record, boxes));
             default -> several(record, boxes).forEach(sink::accept);
         }

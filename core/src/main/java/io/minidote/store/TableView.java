@@ -2,6 +2,7 @@ package io.minidote.store;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
+import io.minidote.clock.ReplicaNumbers;
 import java.lang.ref.Reference;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,10 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     private final long version;
     private final Boxes.Version boxes;
     private final int size;
+
+    /// The number of replicas that its records may name.
+    private final int replicas;
+
     private final long weight;
 
     TableView(Table<V> table, long version, Boxes.Version boxes, int size, long weight) {
@@ -24,6 +29,7 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
         this.version = version;
         this.boxes = boxes;
         this.size = size;
+        replicas = table.numbers().size();
         this.weight = weight;
     }
 
@@ -114,12 +120,21 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     }
 
     @Override
-    public long send(long place, Sink<V> sink) {
+    public void send(Sink<V> sink) {
         try {
-            return table.reader().send(version, boxes, place, sink);
+            table.reader().send(version, boxes, sink);
         } finally {
             Reference.reachabilityFence(this);
         }
+    }
+
+    @Override
+    public ReplicaNumbers numbers() {
+        var copy = new ReplicaNumbers();
+        while (copy.size() < replicas) {
+            copy.add(table.numbers().replica(copy.size() + 1));
+        }
+        return copy;
     }
 
     @Override

@@ -96,9 +96,13 @@ public final class StateLoader {
     }
 
     /// The result, after the last chunk.
-    public Input.StateLoaded finish() {
+    public Input.OfTransfer finish() {
         var whole = wants(0) ? reader : null;
         reader = null;
+        if (whole != null && !whole.mayEnd()) {
+            return new Input.FetchFailed(
+                    attempt, Input.FetchFailed.Cause.DAMAGE, "it ends within an object");
+        }
         return whole == null
                 ? new Input.StateLoaded(attempt, header.orElseThrow(), false)
                 : new Input.StateLoaded(attempt, whole.finish(), true);

@@ -130,7 +130,7 @@ class ByteTreeTest {
         assertThat(tree.isSmall()).isTrue();
         var out = new ByteWriter();
         tree.write(out);
-        assertThat(ByteTree.read(new ByteReader(out.toBytes()))).isEqualTo(tree);
+        assertThat(ByteTree.read(new ByteReader(out.toBytes()), ByteTree.EMPTY)).isEqualTo(tree);
     }
 
     @Test

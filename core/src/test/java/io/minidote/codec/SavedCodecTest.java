@@ -22,7 +22,6 @@ import io.minidote.state.Digest;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.RememberedReplies;
-import io.minidote.state.SavedObjects;
 import io.minidote.state.SavedState;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
@@ -111,9 +110,7 @@ class SavedCodecTest {
     }
 
     private static List<Bytes> chunks(SavedState saved) {
-        var chunks = new ArrayList<Bytes>();
-        SavedCodec.write(saved).forEachRemaining(chunks::add);
-        return chunks;
+        return SavedCodec.chunks(saved);
     }
 
     /// Plain strings, others, and sets, some of which share a key or expire.
@@ -174,7 +171,8 @@ class SavedCodecTest {
         var objects = values.build();
         var reader = new SavedCodec.Reader(Layout.TINY);
         var small = new ArrayList<Bytes>();
-        SavedCodec.write(saved(objects), 1_000).forEachRemaining(small::add);
+        SavedCodec.collect(sink -> SavedCodec.write(saved(objects), 1_000, sink))
+                .forEach(small::add);
         for (var chunk : small) {
             assertThat(reader.accept(chunk)).isInstanceOf(Decoded.Value.class);
         }
@@ -189,13 +187,19 @@ class SavedCodecTest {
         }
     }
 
-    @Test
-    void loadedRecordsHaveTheirIndexEntriesAndWeights() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void loadedRecordsHaveTheirIndexEntriesAndWeights(boolean asImages) {
         var values = Objects.NONE.builder();
-        fill(values);
+        var tables = Objects.in(Layout.TINY);
+        fill(values, tables);
         var reader = new SavedCodec.Reader(Layout.TINY);
-        SavedCodec.write(saved(values.build()), 1_000).forEachRemaining(reader::accept);
-        var read = reader.finish().view().objects();
+        var read =
+                Images.read(
+                        asImages
+                                ? Images.chunks(tables.build(), 1_000)
+                                : chunks(saved(values.build())),
+                        reader);
         var emptied = read.resume();
         for (var bucket : read.buckets()) {
             assertThat(indexed(read, bucket))
@@ -228,7 +232,8 @@ class SavedCodecTest {
         }
         var reader = new SavedCodec.Reader(Layout.TINY);
         var chunks = new ArrayList<Bytes>();
-        SavedCodec.write(saved(builder.build()), 100).forEachRemaining(chunks::add);
+        SavedCodec.collect(sink -> SavedCodec.write(saved(builder.build()), 100, sink))
+                .forEach(chunks::add);
         chunks.forEach(reader::accept);
         assertThat(reader.accept(chunks.getLast())).asString().contains("each object once");
     }
@@ -245,29 +250,30 @@ class SavedCodecTest {
         return new SavedState(0, view, new TreeMap<>(), HybridTime.ZERO);
     }
 
-    /// @param apart whether chunks of objects are read by themselves first
-    private static SavedState read(SavedState saved, boolean apart) {
+    private static SavedState read(SavedState saved, boolean asImages) {
+        var view = saved.view();
+        var atLevel =
+                new View(
+                        view.clock(),
+                        view.stable(),
+                        view.time(),
+                        view.objects(),
+                        view.membership(),
+                        view.answers(),
+                        asImages);
         var reader = new SavedCodec.Reader();
-        for (var chunk : chunks(saved)) {
-            var taken =
-                    apart
-                                    && reader.isAtObjects()
-                                    && reader.decoderOf(chunk).get()
-                                            instanceof
-                                            Decoded.Value<List<SavedObjects>>(var objects)
-                            ? reader.accept(objects)
-                            : reader.accept(chunk);
-            assertThat(taken).isInstanceOf(Decoded.Value.class);
-        }
+        Images.read(
+                chunks(new SavedState(saved.appends(), atLevel, saved.heads(), saved.time())),
+                reader);
         return reader.finish();
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void whatIsWrittenIsRead(boolean apart) {
+    void whatIsWrittenIsRead(boolean asImages) {
         for (var count : new int[] {0, 1, 20_000}) {
             var saved = saved(count);
-            var read = read(saved, apart);
+            var read = read(saved, asImages);
             assertThat(read.appends()).isEqualTo(saved.appends());
             assertThat(read.heads()).isEqualTo(saved.heads());
             assertThat(read.time()).isEqualTo(saved.time());
@@ -342,10 +348,6 @@ class SavedCodecTest {
         var reader = new SavedCodec.Reader();
         chunks.forEach(reader::accept);
         assertThat(reader.accept(chunks.getLast())).asString().contains("each object once");
-        if (reader.decoderOf(chunks.getLast()).get()
-                instanceof Decoded.Value<List<SavedObjects>>(var objects)) {
-            assertThat(reader.accept(objects)).asString().contains("each object once");
-        }
 
         var none = new CausalWriter();
         none.writeVarint(DataTypes.number(AddWinsSet.TYPE));
@@ -377,6 +379,6 @@ class SavedCodecTest {
         var header = chunks(saved(1)).getFirst().toArray();
         header[0] = 1;
         assertThat(new SavedCodec.Reader().accept(Bytes.owning(header)))
-                .hasToString("at byte 0: expected snapshot version 4, found version 1");
+                .hasToString("at byte 0: expected snapshot version 4 to 6, found version 1");
     }
 }

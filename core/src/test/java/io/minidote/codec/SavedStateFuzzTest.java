@@ -23,6 +23,7 @@ import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
+import io.minidote.store.Layout;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,11 +47,9 @@ class SavedStateFuzzTest extends FuzzTarget {
         if (chunks.isEmpty()) {
             return;
         }
-        bounded(input, () -> read(chunks))
+        bounded(input, () -> read(chunks, Layout.VALUES))
                 .ifPresent(saved -> {
-                    var written = new ArrayList<Bytes>();
-                    SavedCodec.write(saved).forEachRemaining(written::add);
-                    var again = read(written).orElseThrow();
+                    var again = read(SavedCodec.chunks(saved), Layout.VALUES).orElseThrow();
                     assertThat(again.appends()).isEqualTo(saved.appends());
                     assertThat(again.time()).isEqualTo(saved.time());
                     assertThat(again.heads()).isEqualTo(saved.heads());
@@ -62,7 +61,7 @@ class SavedStateFuzzTest extends FuzzTarget {
                 });
     }
 
-    private static List<Bytes> chunks(byte[] input) {
+    static List<Bytes> chunks(byte[] input) {
         var in = new ByteReader(Bytes.copyOf(input));
         var chunks = new ArrayList<Bytes>();
         try {
@@ -75,8 +74,8 @@ class SavedStateFuzzTest extends FuzzTarget {
         return chunks;
     }
 
-    private static Optional<SavedState> read(List<Bytes> chunks) {
-        var reader = new SavedCodec.Reader();
+    static Optional<SavedState> read(List<Bytes> chunks, Layout layout) {
+        var reader = new SavedCodec.Reader(layout);
         for (var chunk : chunks) {
             if (reader.accept(chunk) instanceof Decoded.Malformed<Integer> malformed) {
                 presentable(malformed.toString());
@@ -171,12 +170,10 @@ class SavedStateFuzzTest extends FuzzTarget {
     }
 
     private static byte[] bytes(SavedState saved) {
-        var chunks = new ArrayList<Bytes>();
-        SavedCodec.write(saved).forEachRemaining(chunks::add);
-        return bytes(chunks);
+        return bytes(SavedCodec.chunks(saved));
     }
 
-    private static byte[] bytes(List<Bytes> chunks) {
+    static byte[] bytes(List<Bytes> chunks) {
         var out = new ByteWriter();
         chunks.forEach(out::writeBytes);
         return out.toBytes().toArray();

@@ -8,6 +8,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.Images;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.execution.Draft;
 import java.util.ArrayList;
@@ -145,7 +146,8 @@ final class CollectionHistory<S extends Crdt<S, O, E>, O, E> {
         return read;
     }
 
-    private void note(S state) {
+    private void note(S before) {
+        var state = Images.reloaded(type, before);
         var out = new CausalWriter();
         type.writeState(state, out);
         var read = type.readState(new CausalReader(out.toBytes()));

@@ -8,6 +8,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.Images;
 import io.minidote.crdt.JsonSites.Sent;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.json.Content;
@@ -278,7 +279,8 @@ class JsonOrderKeysTest {
             set(
                     at,
                     new Copy(
-                            copy.state.merge(copy.clock, read, other.clock),
+                            Images.reloaded(JsonDocument.TYPE, copy.state)
+                                    .merge(copy.clock, read, other.clock),
                             copy.clock.join(other.clock)));
         }
 

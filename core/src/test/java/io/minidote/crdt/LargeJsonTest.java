@@ -7,6 +7,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.codec.Images;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.json.Arithmetic;
 import io.minidote.json.JsonPlace;
@@ -233,6 +234,7 @@ class LargeJsonTest {
             sites.a.stabilize();
         }
         if (step % 500 == 0) {
+            sites.b.state = Images.reloaded(JsonDocument.TYPE, sites.b.state);
             var out = new CausalWriter();
             JsonDocument.TYPE.writeState(sites.b.state, out);
             assertThat(Decoded.of(new CausalReader(out.toBytes()), JsonDocument.TYPE::readState))

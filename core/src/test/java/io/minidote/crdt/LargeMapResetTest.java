@@ -10,6 +10,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.Images;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.dots.Stamp;
@@ -209,6 +210,6 @@ class LargeMapResetTest {
         RecursiveResetMap.TYPE.writeState(map, out);
         var in = new CausalReader(out.toBytes());
         in.readReplica();
-        return RecursiveResetMap.TYPE.readState(in);
+        return Images.reloaded(RecursiveResetMap.TYPE, RecursiveResetMap.TYPE.readState(in));
     }
 }

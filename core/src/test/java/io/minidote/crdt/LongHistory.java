@@ -9,6 +9,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.Images;
 import io.minidote.crdt.dots.Stamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -114,7 +115,7 @@ final class LongHistory<S extends Crdt<S, O, E>, O, E> {
 
     private void store(S state) {
         var out = new CausalWriter();
-        type.writeState(state, out);
+        type.writeState(Images.reloaded(type, state), out);
         checksum.update(out.toArray());
         assertThat(type.readState(new CausalReader(out.toBytes()))).isEqualTo(state);
     }

@@ -9,6 +9,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.Images;
 import io.minidote.crdt.Sequence.Effect;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.sequence.RunBounds;
@@ -116,6 +117,7 @@ class LongSequenceHistoryTest {
                     .isTrue();
             if (random.nextInt(4) == 0) {
                 replica.twin = type.readState(new CausalReader(bytes));
+                replica.state = Images.reloaded(Sequence.TYPE, replica.state);
             }
             if (replica.state.runs().tree().bounds[RunBounds.DEFERRED] == 0) {
                 assertThat(replica.state.awaitsStability())

@@ -9,6 +9,7 @@ import io.minidote.clock.HybridClock;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.Images;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.pieces.Description;
 import io.minidote.execution.Draft;
@@ -345,7 +346,11 @@ final class Trial<S extends Crdt<S, O, E>, O, E> {
     private void merge(Replica replica, Replica other) {
         var theirs = other.clock;
         steps.add(() -> replica.id + " merges " + other.id + "'s state at " + theirs);
-        replica.state = replica.state.merge(replica.clock, other.state, theirs);
+        var sent =
+                other.state instanceof Twist.Twisted
+                        ? other.state
+                        : Images.reloaded(type, other.state);
+        replica.state = replica.state.merge(replica.clock, sent, theirs);
         replica.clock = replica.clock.join(theirs);
         replica.time.follow(other.time.last(), other.time.last().instant());
         check(replica);

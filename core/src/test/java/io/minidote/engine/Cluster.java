@@ -161,8 +161,8 @@ final class Cluster {
             }
             this.id = id;
             var reader = new SavedCodec.Reader(layout);
-            SavedCodec.write(saved)
-                    .forEachRemaining(chunk -> {
+            SavedCodec.chunks(saved)
+                    .forEach(chunk -> {
                         if (reader.accept(chunk) instanceof Decoded.Malformed<Integer> malformed) {
                             throw new AssertionError(malformed.toString());
                         }
@@ -236,7 +236,7 @@ final class Cluster {
                                                     read(fetch),
                                                     wholeFrom.getOrDefault(fetch.origin(), 1L))));
                     case Action.OfTransfer work -> transfers.perform(work);
-                    case Action.Draft(var slice, _) ->
+                    case Action.Draft(var slice, _, _) ->
                             fetched.add(() -> {
                                 betweenSlices.run();
                                 step(new Input.Drafted(slice));

@@ -45,7 +45,7 @@ public final class StatesInMemory {
 
     static List<StateChunk> pieces(SavedState saved, int pieceBytes) {
         var chunks = new ArrayList<Bytes>();
-        SavedCodec.write(saved).forEachRemaining(chunks::add);
+        chunks.addAll(SavedCodec.chunks(saved));
         var pieces = new ArrayList<StateChunk>();
         for (var chunk : chunks) {
             for (var at = 0; at < chunk.length(); at += pieceBytes) {

@@ -3,12 +3,12 @@ package io.minidote.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Decoded;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.Images;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
@@ -26,7 +26,6 @@ import io.minidote.replica.Change;
 import io.minidote.state.DedupWindow;
 import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
-import io.minidote.state.SavedObjects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.store.Layout;
@@ -80,10 +79,8 @@ class KeptObjectsTest {
     }
 
     private static List<Bytes> chunks(WorkingState state) {
-        var chunks = new ArrayList<Bytes>();
-        var saved = new SavedState(0, view(state.objects()), new TreeMap<>(), HybridTime.ZERO);
-        SavedCodec.write(saved).forEachRemaining(chunks::add);
-        return chunks;
+        return SavedCodec.chunks(
+                new SavedState(0, view(state.objects()), new TreeMap<>(), HybridTime.ZERO));
     }
 
     /// Updates keys, nearly always each with its own type. Some updates are concurrent with all
@@ -176,30 +173,11 @@ class KeptObjectsTest {
     @ValueSource(ints = {1, 3})
     void aSnapshotIsReadIntoATable(int replicas) {
         run(replicas, 6_000, 12_000);
-        var reader = new SavedCodec.Reader(Layout.OUTSIDE);
-        var encoded = 0L;
-        for (var chunk : chunks(own)) {
-            if (reader.isAtObjects()
-                    && reader.decoderOf(chunk).get()
-                            instanceof Decoded.Value<List<SavedObjects>>(var objects)) {
-                encoded +=
-                        objects.stream().mapToInt(some -> some.size() - some.others().size()).sum();
-                assertThat(reader.accept(objects)).isInstanceOf(Decoded.Value.class);
-                assertThat(reader.accept(List.of(objects.getLast())))
-                        .asString()
-                        .contains("each object once");
-            } else {
-                assertThat(reader.accept(chunk)).isInstanceOf(Decoded.Value.class);
-            }
-        }
-        assertThat(chunks(own)).hasSizeGreaterThan(3);
-        assertThat(encoded).isGreaterThan(4_000);
-        var read = reader.finish().view().objects();
-        assertThat(content(read)).isEqualTo(content(model.objects()));
-        if (replicas == 1) { // otherwise long values become objects in another way
-            var oneByOne = new SavedCodec.Reader(Layout.OUTSIDE);
-            chunks(own).forEach(oneByOne::accept);
-            assertThat(read.weight()).isEqualTo(oneByOne.finish().view().objects().weight());
+        for (var chunks : List.of(chunks(own), Images.chunks(own.objects(), 10_000))) {
+            assertThat(chunks).hasSizeGreaterThan(3);
+            var read = Images.read(chunks, new SavedCodec.Reader(Layout.OUTSIDE));
+            assertThat(content(read)).isEqualTo(content(model.objects()));
+            assertThat(read.weight()).isLessThan(model.objects().weight());
         }
     }
 }

@@ -2,9 +2,7 @@ package io.minidote.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import io.minidote.clock.ReplicaNumbers;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
@@ -110,28 +108,31 @@ class TableTest extends KeyMapContract {
         assertThat(view.size()).isOne();
     }
 
-    /// The batch crosses chunks, and has keys that share a place, a key twice, and a value that is
+    /// The records cross chunks, and have keys that share a place, a key twice, and a value that is
     /// too long for a block.
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aBatchIsLoadedExceptWhereItsPlacesAreTaken(boolean hasViews) {
+    void recordsAreLoadedExceptWhereTheirPlacesAreTaken(boolean hasViews) {
         var keys = new ArrayList<>(List.of("Aa", "BB", "long", "Aa"));
         IntStream.range(0, 500).forEach(i -> keys.add("key " + i));
-        var batch = new RecordBatch(new ReplicaNumbers(), 0);
         var expected = table(Layout.TINY);
-        for (var key : keys) {
-            var value = key.equals("long") ? "x".repeat(600) : key.repeat(key.length() % 3);
-            var written = new ByteWriter();
-            written.writeRaw(Bytes.of(">" + value));
-            batch.add(Bytes.of(key), written, 1);
-            expected.put(Bytes.of(key), Bytes.of(">" + value));
-        }
         var table = table(Layout.TINY);
         var earlier = hasViews ? table.build() : KeyMap.<Bytes>empty();
-        var left = new ArrayList<Integer>();
-        table.load(batch, left::add);
-        assertThat(left).isEqualTo(hasViews ? List.of(1, 3) : List.of(1, 2, 3));
-        left.forEach(index -> table.put(batch.key(index), FORM.read(batch.value(index))));
+        var left = new ArrayList<String>();
+        for (var key : keys) {
+            var value =
+                    Bytes.of(
+                            ">"
+                                    + (key.equals("long")
+                                            ? "x".repeat(600)
+                                            : key.repeat(key.length() % 3)));
+            expected.put(Bytes.of(key), value);
+            if (!table.load(Bytes.of(key), value, 1)) {
+                left.add(key);
+                table.put(Bytes.of(key), value);
+            }
+        }
+        assertThat(left).containsExactly("BB", "long", "Aa");
         assertThat(table.build().entries()).containsExactlyElementsOf(expected.build().entries());
         assertThat(table.weight()).isEqualTo(expected.weight());
         assertThat(earlier.find(Bytes.of("key 1"))).isEmpty();

@@ -18,7 +18,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -32,7 +31,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Limits the space on disk: writes snapshots, and prunes the part of the log that they contain and
@@ -281,7 +279,9 @@ public final class Archive {
     private void write(Incarnation incarnation, SavedState saved) throws IOException {
         var began = clock.now();
         var worked = SnapshotPace.workNanos();
-        incarnation.snapshots().writeInPieces(saved.appends(), early -> abortable(saved, early));
+        incarnation
+                .snapshots()
+                .write(saved.appends(), file -> SavedCodec.write(saved, abortable(file)));
         threshold.wrote(began, clock.now(), Duration.ofNanos(SnapshotPace.workNanos() - worked));
         wrote(incarnation, saved);
     }
@@ -292,29 +292,23 @@ public final class Archive {
         savedTransactions = saved.appends();
     }
 
-    private Iterator<Bytes> abortable(SavedState saved, Consumer<ByteBuffer> early) {
-        return new Iterator<>() {
-            private final Iterator<Bytes> chunks = SavedCodec.write(saved, this::writeEarly);
+    private SavedCodec.Sink abortable(SavedCodec.Sink file) {
+        return new SavedCodec.Sink() {
             private long workBegan = System.nanoTime();
             private long worked = SnapshotPace.workNanos();
 
             @Override
-            public boolean hasNext() {
-                return chunks.hasNext();
+            public void chunk(Bytes chunk) {
+                rest();
+                written.addAndGet(chunk.length());
+                file.chunk(chunk);
             }
 
             @Override
-            public Bytes next() {
-                rest();
-                var chunk = chunks.next();
-                written.addAndGet(chunk.length());
-                return chunk;
-            }
-
-            private void writeEarly(ByteBuffer piece) {
+            public void early(ByteBuffer piece) {
                 rest();
                 written.addAndGet(piece.remaining());
-                early.accept(piece);
+                file.early(piece);
             }
 
             private void rest() {
@@ -330,12 +324,16 @@ public final class Archive {
     }
 
     /// Writes objects of a merged state in the background, and then runs `done`.
-    void draft(Incarnation incarnation, List<Objects.Entry<?, ?, ?>> objects, Runnable done) {
+    void draft(
+            Incarnation incarnation,
+            List<Objects.Entry<?, ?, ?>> objects,
+            int level,
+            Runnable done) {
         var open = openDraft(incarnation);
         later(
                 incarnation,
                 () -> {
-                    open.add(objects);
+                    open.add(objects, level);
                     done.run();
                 });
     }

@@ -310,9 +310,12 @@ final class Turns {
             case Action.KeepLog log -> node.archive.keep(log);
             case Action.Save(var saved) ->
                     node.archive.save(node.incarnation(), saved, node.writer.appendedBytes());
-            case Action.Draft(var slice, var objects) ->
+            case Action.Draft(var slice, var objects, var level) ->
                     node.archive.draft(
-                            node.incarnation(), objects, () -> node.tell(new Input.Drafted(slice)));
+                            node.incarnation(),
+                            objects,
+                            level,
+                            () -> node.tell(new Input.Drafted(slice)));
             case Action.ToGroup request -> node.strong.group().perform(request);
             case Action.OfFailover decision -> {
                 node.failover.perform(decision);

@@ -40,9 +40,9 @@ public final class SnapshotDraft {
     }
 
     /// Writes objects, which replace earlier ones. Drops the draft if the disk is full.
-    public void add(List<Objects.Entry<?, ?, ?>> objects) throws IOException {
+    public void add(List<Objects.Entry<?, ?, ?>> objects, int level) throws IOException {
         if (!objects.isEmpty()) {
-            write(open -> open.write(() -> DraftCodec.objects(objects, open::writeEarly)));
+            write(open -> open.writeAll(sink -> DraftCodec.objects(objects, level, sink)));
         }
     }
 

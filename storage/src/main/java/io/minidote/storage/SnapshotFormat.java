@@ -3,13 +3,14 @@ package io.minidote.storage;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.codec.SavedCodec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /// The bytes of a snapshot: a header, chunks, and a footer that counts them.
@@ -101,7 +102,7 @@ final class SnapshotFormat {
     }
 
     /// Writes chunk after chunk.
-    static final class Writer {
+    static final class Writer implements SavedCodec.Sink {
 
         private final DiskFile file;
         private long position;
@@ -133,7 +134,8 @@ final class SnapshotFormat {
         }
 
         /// Writes a piece of the next chunk, whose header follows when its length is known.
-        void writeEarly(ByteBuffer piece) {
+        @Override
+        public void early(ByteBuffer piece) {
             try {
                 writePiece(piece);
             } catch (IOException failed) {
@@ -151,10 +153,19 @@ final class SnapshotFormat {
             file.write(at, piece.slice());
         }
 
-        /// @param rest makes the chunk, and may call [#writeEarly] meanwhile
-        void write(Supplier<Bytes> rest) throws IOException {
+        @Override
+        public void chunk(Bytes chunk) {
             try {
-                write(rest.get());
+                write(chunk);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+
+        /// Writes the chunks that a source passes to its sink.
+        void writeAll(Consumer<SavedCodec.Sink> source) throws IOException {
+            try {
+                source.accept(this);
             } catch (UncheckedIOException wrapped) {
                 throw Objects.requireNonNull(wrapped.getCause());
             }

@@ -5,14 +5,12 @@ import io.minidote.codec.SavedCodec;
 import io.minidote.state.PointInTime;
 import io.minidote.state.SavedState;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongUnaryOperator;
 
 /// Files from which a replica can start. Each has the state after the first frames of the log.
@@ -48,13 +46,11 @@ public final class Snapshots {
     ///
     /// Throws [DiskFull], and leaves the other snapshots alone, if there is no room.
     public void write(long logIndex, Iterator<Bytes> chunks) throws IOException {
-        writeInPieces(logIndex, _ -> chunks);
+        write(logIndex, sink -> chunks.forEachRemaining(sink::chunk));
     }
 
-    /// The same for a source that passes the beginnings of long chunks to a consumer, and returns
-    /// only their rests.
-    public void writeInPieces(long logIndex, Function<Consumer<ByteBuffer>, Iterator<Bytes>> source)
-            throws IOException {
+    /// The same for a source that passes its chunks to a sink.
+    public void write(long logIndex, Consumer<SavedCodec.Sink> source) throws IOException {
         var name = SnapshotFormat.fileName(logIndex);
         var temporary = name + TEMPORARY;
         if (disk.list().contains(temporary)) {
@@ -77,17 +73,13 @@ public final class Snapshots {
 
     /// Writes the snapshot of a transfer.
     static void writeTo(DiskFile file, SavedState saved) throws IOException {
-        writeTo(file, saved.appends(), early -> SavedCodec.write(saved, early));
+        writeTo(file, saved.appends(), sink -> SavedCodec.write(saved, sink));
     }
 
-    private static void writeTo(
-            DiskFile file, long logIndex, Function<Consumer<ByteBuffer>, Iterator<Bytes>> source)
+    private static void writeTo(DiskFile file, long logIndex, Consumer<SavedCodec.Sink> source)
             throws IOException {
         var writer = new SnapshotFormat.Writer(file, logIndex);
-        var chunks = source.apply(writer::writeEarly);
-        while (chunks.hasNext()) {
-            writer.write(chunks::next);
-        }
+        writer.writeAll(source);
         writer.finish();
     }
 

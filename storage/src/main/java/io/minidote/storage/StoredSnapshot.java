@@ -3,21 +3,13 @@ package io.minidote.storage;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.codec.SavedCodec;
-import io.minidote.state.SavedObjects;
 import io.minidote.state.SavedState;
 import java.io.Closeable;
 import java.io.IOException;
-import java.util.ArrayDeque;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /// A snapshot on disk.
 public final class StoredSnapshot {
-
-    /// A larger chunk is decoded alone, because each takes twice its size meanwhile.
-    private static final long LARGE_CHUNK =
-            Runtime.getRuntime().maxMemory() / 32 / Runtime.getRuntime().availableProcessors();
 
     private final Disk disk;
     private final String name;
@@ -110,33 +102,14 @@ public final class StoredSnapshot {
             return next.isPresent();
         }
 
-        /// Passes all further chunks to `reader`. Other threads decode the next ones meanwhile.
+        /// Passes all further chunks to `reader`.
         public void allInto(SavedCodec.Reader reader) throws IOException {
-            while (!reader.isAtObjects() && into(reader)) {
+            while (into(reader)) {
                 continue;
             }
-            var ahead = 2 * Runtime.getRuntime().availableProcessors();
-            var coming = new ArrayDeque<CompletableFuture<Decoded<List<SavedObjects>>>>();
-            var next = next();
-            while (next.isPresent() || !coming.isEmpty()) {
-                if (next.isPresent()
-                        && coming.size() < (next.get().length() > LARGE_CHUNK ? 1 : ahead)) {
-                    var chunk = next.get();
-                    coming.add(CompletableFuture.supplyAsync(reader.decoderOf(chunk)));
-                    if (chunk.length() > LARGE_CHUNK) {
-                        take(coming.remove().join(), reader);
-                    }
-                    next = next();
-                } else {
-                    take(coming.remove().join(), reader);
-                }
-            }
-        }
-
-        private void take(Decoded<List<SavedObjects>> objects, SavedCodec.Reader reader)
-                throws CorruptFile {
-            if (reader.accept(objects) instanceof Decoded.Malformed<?> malformed) {
-                throw new CorruptFile(path, 0, "a chunk " + malformed);
+            if (!reader.mayEnd()) {
+                throw new CorruptFile(
+                        path, 0, "the last chunk ends within an object or the answers");
             }
         }
 

@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,18 +32,17 @@ class SnapshotsTest {
     @Test
     void aChunkMayBeWrittenInPieces() throws IOException {
         Snapshots.open(disk)
-                .writeInPieces(
+                .write(
                         10,
-                        early ->
-                                Stream.of("a-b-c", "d", "-e-")
-                                        .map(chunk -> {
-                                            var pieces = chunk.split("-", -1);
-                                            for (var i = 0; i < pieces.length - 1; i++) {
-                                                early.accept(Bytes.of(pieces[i]).asBuffer());
-                                            }
-                                            return Bytes.of(pieces[pieces.length - 1]);
-                                        })
-                                        .iterator());
+                        sink -> {
+                            for (var chunk : List.of("a-b-c", "d", "-e-")) {
+                                var pieces = chunk.split("-", -1);
+                                for (var i = 0; i < pieces.length - 1; i++) {
+                                    sink.early(Bytes.of(pieces[i]).asBuffer());
+                                }
+                                sink.chunk(Bytes.of(pieces[pieces.length - 1]));
+                            }
+                        });
         assertThat(newest(0)).contains("10 abc d e");
     }
 

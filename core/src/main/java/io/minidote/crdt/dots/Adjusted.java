@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A value for which the newest assignment wins, and increments that add to every assignment whose
 /// issuer had not seen them.
@@ -65,6 +66,23 @@ public record Adjusted<V extends Weighed>(
     @SuppressWarnings("unchecked") // holds nothing, so it holds only Vs
     public static <V extends Weighed> Adjusted<V> nothing() {
         return (Adjusted<V>) NOTHING;
+    }
+
+    /// A single assignment without increments.
+    public static <V extends Weighed> Adjusted<V> plain(
+            ReplicaId replica, long counter, long time, V value) {
+        return new Adjusted<>(
+                new DotFun.Entry<>(replica, counter, new Assigned<>(time, value, List.of())),
+                OriginTotals.NONE);
+    }
+
+    /// The assignment, if this value is [#plain].
+    public DotFun.@Nullable Entry<Assigned<V>> asPlain() {
+        return totals.isEmpty()
+                        && assigned instanceof DotFun.Entry<Assigned<V>> only
+                        && only.value().bases().isEmpty()
+                ? only
+                : null;
     }
 
     /// @param seen the increments its issuer had seen, except in its own transaction

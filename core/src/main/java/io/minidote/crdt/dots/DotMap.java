@@ -8,6 +8,8 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -207,5 +209,18 @@ public record DotMap<K extends Comparable<K> & Weighed>(PersistentMap<K, DotSet>
         var entries = new ArrayList<String>();
         sorted().forEach(key -> entries.add(key + "=" + get(key)));
         return "{" + String.join(", ", entries) + "}";
+    }
+
+    public static void writeImage(DotMap<Bytes> map, ImageWriter image) {
+        image.count(map.size());
+        map.dots.forEach((key, dots) -> image.item(key).writeDots(dots));
+    }
+
+    public static DotMap<Bytes> readImage(ImageReader image) {
+        var map = PersistentMap.<Bytes, DotSet>empty().builder();
+        for (var left = image.count(); left > 0; left--) {
+            map.put(image.itemBytes(), readSome(image.rest()));
+        }
+        return of(map.build());
     }
 }

@@ -4,13 +4,13 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.DotSet;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import org.jspecify.annotations.Nullable;
 
 /// The meaning of the entries of an [EntryMap]. An entry is a name, the rest of its key, and a
-/// value: the same bytes as in the state of its collection.
+/// value.
 public interface EntryForm<K, V> {
-
-    int NOT_PLAIN = -1;
 
     Bytes name(K key);
 
@@ -20,21 +20,32 @@ public interface EntryForm<K, V> {
 
     K readKey(Bytes name, CausalReader in);
 
+    /// Writes a value for the state of its collection.
     void write(K key, V value, CausalWriter out);
 
     V read(K key, CausalReader in);
 
-    /// Checks and skips the rest of an entry behind its name, if the entry is _plain_: it is short,
-    /// awaits nothing, and has a single dot, of a replica that has a number.
-    ///
-    /// @return the position of the dot. After [#NOT_PLAIN] the reader is anywhere in the entry
-    default int skipPlain(CausalReader in) {
-        return NOT_PLAIN;
+    /// The base for a map whose first plain value is this one; [EntryBase#NONE] if it is not plain.
+    default EntryBase baseOf(V value) {
+        return EntryBase.NONE;
     }
 
-    /// The hash code of the key of a plain entry.
-    default int hashOfPlain(int hashOfName) {
-        return hashOfName;
+    /// Writes a value for a leaf.
+    default void writeKept(K key, V value, EntryBase base, CausalWriter out) {
+        write(key, value, out);
+    }
+
+    default V readKept(K key, EntryBase base, CausalReader in) {
+        return read(key, in);
+    }
+
+    /// Writes a [large][#isLarge] value for a snapshot.
+    default void writeImage(K key, V value, ImageWriter image) {
+        write(key, value, image.item());
+    }
+
+    default V readImage(K key, ImageReader image) {
+        return read(key, image.item());
     }
 
     /// The value of a key without an entry.

@@ -38,16 +38,18 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     /// @param beside another entry with the same name, such as the expiry of a string
     private record Decoded<K, V>(K key, V value, @Nullable Decoded<K, V> beside) {}
 
-    private final EntryForm<K, V> form;
+    final EntryForm<K, V> form;
     private final ByteTree tree;
 
     /// The replicas that the entries name. They never change.
-    private final ReplicaNumbers numbers;
+    final ReplicaNumbers numbers;
+
+    final EntryBase base;
 
     /// The [large][EntryForm#isLarge] values. Their entries end behind the key.
-    private final PersistentMap<K, V> large;
+    final PersistentMap<K, V> large;
 
-    private final Waits<K> waits;
+    final Waits<K> waits;
     private final DotSet awaited;
 
     /// Null in a small map from a record, which is quickly searched instead.
@@ -65,6 +67,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             EntryForm<K, V> form,
             ByteTree tree,
             ReplicaNumbers numbers,
+            EntryBase base,
             PersistentMap<K, V> large,
             Waits<K> waits,
             DotSet awaited,
@@ -73,6 +76,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         this.form = form;
         this.tree = tree;
         this.numbers = numbers;
+        this.base = base;
         this.large = large;
         this.waits = waits;
         this.awaited = awaited;
@@ -86,6 +90,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                 form,
                 ByteTree.NARROW,
                 ReplicaNumbers.NONE,
+                EntryBase.NONE,
                 PersistentMap.empty(),
                 Waits.none(),
                 DotSet.EMPTY,
@@ -171,7 +176,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     private V value(K key, TreeEntry entry, CausalReader in) {
         return !large.isEmpty() && in.position() == entry.valueTo()
                 ? large.find(key).orElseThrow()
-                : form.read(key, in);
+                : form.readKept(key, base, in);
     }
 
     public K key(TreeEntry entry) {
@@ -244,7 +249,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         return isSparse() && waits.countDue(stable) > size() / 2;
     }
 
-    private EntryBound bound() {
+    EntryBound bound() {
         if (bound != null) {
             return bound;
         }
@@ -357,6 +362,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     EntryMap<K, V> changed(
             ByteTree tree,
             ReplicaNumbers used,
+            EntryBase base,
             PersistentMap<K, V> large,
             Waits<K> waits,
             @Nullable EntryBound bound,
@@ -366,39 +372,41 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             shared = shared.with(used.replica(shared.size() + 1));
         }
         var firsts = waits == this.waits ? awaited : waits.firsts();
-        var map = new EntryMap<>(form, tree, shared, large, waits, firsts, bound, null);
+        var map = new EntryMap<>(form, tree, shared, base, large, waits, firsts, bound, null);
         var indexed = bound == null && tree.isSmall() ? null : map.indexedBound();
         var alive = map.findLiving(living);
         return indexed == bound && alive == null
                 ? map
-                : new EntryMap<>(form, tree, shared, large, waits, firsts, indexed, alive);
+                : new EntryMap<>(form, tree, shared, base, large, waits, firsts, indexed, alive);
     }
 
     /// Any number of changes, in any order.
     public static final class Editor<K extends Comparable<K> & Weighed, V extends Weighed> {
 
-        private final EntryMap<K, V> base;
+        private final EntryMap<K, V> old;
         private final TreeEditor tree;
         private final @Nullable TreeEditor living;
         private @Nullable CausalWriter out;
+        private EntryBase base;
         private PersistentMap<K, V> large;
         private @Nullable WaitsEditor<K> waits;
         private @Nullable EntryBound bound;
         private @Nullable Decoded<K, V> latest;
         private boolean isChanged;
 
-        private Editor(EntryMap<K, V> base) {
-            this.base = base;
-            tree = base.tree.edit();
-            living = base.living == null ? null : base.living.edit();
-            large = base.large;
-            bound = base.bound;
-            latest = base.latest;
+        private Editor(EntryMap<K, V> old) {
+            this.old = old;
+            tree = old.tree.edit();
+            living = old.living == null ? null : old.living.edit();
+            base = old.base;
+            large = old.large;
+            bound = old.bound;
+            latest = old.latest;
         }
 
         /// @param before the value of the key so far
         public void put(K key, V before, V after) {
-            var form = base.form;
+            var form = old.form;
             var place = PersistentMap.place(key);
             if (!large.isEmpty()) {
                 large = large.without(key);
@@ -425,17 +433,17 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                                 place,
                                 wasNamed,
                                 isNothing ? DotSet.EMPTY : form.dots(after),
-                                base.size());
+                                old.size());
             }
             await(key, form.awaitsStability(before), form.awaitsStability(after));
-            latest = base.remember(latest, key, isNothing ? form.nothing(key) : after);
+            latest = old.remember(latest, key, isNothing ? form.nothing(key) : after);
             isChanged = true;
         }
 
         private void await(K key, DotSet before, DotSet after) {
             if (!before.equals(after)) {
                 if (waits == null) {
-                    waits = new WaitsEditor<>(base.waits);
+                    waits = new WaitsEditor<>(old.waits);
                 }
                 waits.change(key, before, after);
             }
@@ -443,14 +451,15 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
 
         private Bytes encode(K key, V value) {
             if (out == null) {
-                out = new CausalWriter(base.numbers.fork());
+                out = new CausalWriter(old.numbers.fork());
             }
             out.clear();
-            base.form.writeRest(key, out);
-            if (base.form.isLarge(value)) {
+            old.form.writeRest(key, out);
+            if (old.form.isLarge(value)) {
                 large = large.with(key, value);
             } else {
-                base.form.write(key, value, out);
+                base = base == EntryBase.NONE ? old.form.baseOf(value) : base;
+                old.form.writeKept(key, value, base, out);
             }
             return out.toBytes();
         }
@@ -458,14 +467,15 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         /// Ends the changes. Without any it returns the map that they began with.
         public EntryMap<K, V> build() {
             if (!isChanged) {
-                return base;
+                return old;
             }
             var map =
-                    base.changed(
+                    old.changed(
                             tree.build(),
-                            out == null ? base.numbers : out.numbers(),
+                            out == null ? old.numbers : out.numbers(),
+                            base,
                             large,
-                            waits == null ? base.waits : waits.build(),
+                            waits == null ? old.waits : waits.build(),
                             bound,
                             living);
             map.latest = latest;
@@ -484,13 +494,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                     form.writeRest(key, out);
                     form.write(key, value, out);
                 };
-        tree.forEachByName(entry -> {
-            if (large.isEmpty() && out.numbers().includes(numbers)) {
-                entry.write(out);
-            } else {
-                decode(entry, encode);
-            }
-        });
+        tree.forEachByName(entry -> decode(entry, encode));
     }
 
     /// Whether it is one leaf without large values, which [#writeKept] needs.
@@ -501,6 +505,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     /// See `DataType.writeKept`.
     public void writeKept(CausalWriter out) {
         numbers.write(out);
+        base.write(out);
         tree.write(out);
         out.writeVarint(waits.waits().size());
         if (!awaited.isEmpty()) {
@@ -516,7 +521,8 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     public static <K extends Comparable<K> & Weighed, V extends Weighed> EntryMap<K, V> readKept(
             EntryForm<K, V> form, CausalReader in) {
         var numbers = ReplicaNumbers.read(in);
-        var tree = ByteTree.read(in);
+        var base = EntryBase.read(in);
+        var tree = ByteTree.read(in, ByteTree.NARROW);
         var waits = Waits.<K>none();
         if (!in.skip(0)) {
             var all = new ArrayList<Waits.Wait<K>>();
@@ -526,10 +532,18 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             waits = new Waits<>(PersistentSortedSet.of(all));
         }
         return new EntryMap<>(
-                form, tree, numbers, PersistentMap.empty(), waits, waits.firsts(), null, null);
+                form,
+                tree,
+                numbers,
+                base,
+                PersistentMap.empty(),
+                waits,
+                waits.firsts(),
+                null,
+                null);
     }
 
-    /// The numbers of the replicas may differ.
+    /// The bases and the numbers of the replicas may differ.
     @Override
     @SuppressWarnings("unchecked") // one form has one type of keys and values
     public boolean equals(Object other) {
@@ -542,12 +556,17 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
 
     private boolean hasEntriesOf(EntryMap<K, V> other) {
         if (large.size() == other.large.size()
+                && base.equals(other.base)
                 && (numbers.includes(other.numbers) || other.numbers.includes(numbers))) {
             return tree.equals(other.tree) && large.equals(other.large);
         }
-        for (var at = tree.at(0); at.hasEntry(); at.next()) {
-            var key = key(at);
-            if (!get(key).equals(other.get(key))) {
+        var there = other.tree.at(0);
+        for (var at = tree.at(0); at.hasEntry(); at.next(), there.next()) {
+            var mine = reader(at);
+            var theirs = other.reader(there);
+            var key = form.readKey(at.name(), mine);
+            if (!key.equals(form.readKey(there.name(), theirs))
+                    || !value(key, at, mine).equals(other.value(key, there, theirs))) {
                 return false;
             }
         }

@@ -6,7 +6,6 @@ import io.minidote.base.TreeLoader;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.dots.Waits;
@@ -15,15 +14,8 @@ import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the bytes of [EntryMap#write], and makes a map of them. [Plain][EntryForm#skipPlain]
-/// entries are copied without decoding.
+/// Checks the bytes of [EntryMap#write], and makes a map of them.
 public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weighed> {
-    /// Receives the position of a plain entry, and the end of its name. The input stands behind the
-    /// entry.
-    @FunctionalInterface
-    public interface Copied {
-        void at(int start, int nameTo);
-    }
 
     private final EntryForm<K, V> form;
     private final String what;
@@ -37,18 +29,11 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
     private PersistentMap<K, V> large = PersistentMap.empty();
     private @Nullable WaitsEditor<K> waits;
     private EntryBound bound = EntryBound.NONE;
-    private int plain;
-    private Copied copied = (_, _) -> {};
+    private EntryBase base = EntryBase.NONE;
 
     /// The places of the entries that a reset must name; null unless the map gets a [ResetIndex].
     private final LongStream.@Nullable Builder named;
 
-    /// The position of the latest name.
-    private int nameFrom;
-
-    private int nameTo;
-
-    /// The latest key that was decoded. Keys that share a name always are.
     private @Nullable K latest;
 
     /// @param what the keys, for messages
@@ -66,23 +51,14 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
         return count;
     }
 
-    public void onPlain(Copied listener) {
-        copied = listener;
-    }
-
-    /// The number of plain entries that were read.
-    public int plain() {
-        return plain;
-    }
-
     /// @param empty gives its form to the result
-    /// @param decoded receives all entries but the plain ones, in their order
+    /// @param decoded receives all entries in their order
     public EntryMap<K, V> read(EntryMap<K, V> empty, BiConsumer<K, V> decoded) {
         for (var i = 0; i < count; i++) {
-            readEntry(i == 0, decoded);
+            readEntry(decoded);
         }
         var all = waits == null ? Waits.<K>none() : waits.build();
-        return empty.changed(tree.build(), entry.numbers(), large, all, indexedBound(), null);
+        return empty.changed(tree.build(), entry.numbers(), base, large, all, indexedBound(), null);
     }
 
     private EntryBound indexedBound() {
@@ -96,47 +72,9 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
         return new EntryBound(bound.dots(), bound.named(), index);
     }
 
-    private void readEntry(boolean isFirst, BiConsumer<K, V> decoded) {
+    private void readEntry(BiConsumer<K, V> decoded) {
         var start = in.position();
-        var from = in.skipToEnd();
-        var order = isFirst ? -1 : in.compare(nameFrom, nameTo, from, in.position());
-        if (order > 0) {
-            throw unordered(
-                    start, in.all().slice(nameFrom, nameTo), in.all().slice(from, in.position()));
-        }
-        nameFrom = from;
-        nameTo = in.position();
         entry.clear();
-        var dotAt = order == 0 ? EntryForm.NOT_PLAIN : form.skipPlain(in);
-        if (dotAt == EntryForm.NOT_PLAIN || in.repeats(start, nameTo, 0)) {
-            decode(start, decoded);
-        } else {
-            copy(start, dotAt);
-        }
-    }
-
-    private RuntimeException unordered(int start, Object first, Object second) {
-        return in.malformed(start, what + " in ascending order", first + " before " + second);
-    }
-
-    private void copy(int start, int dotAt) {
-        var end = in.position();
-        in.returnTo(dotAt);
-        var replica = in.readReplica();
-        entry.writeRaw(in.all(), start, dotAt);
-        entry.writeReplica(replica);
-        entry.writeRaw(in.all(), in.position(), end);
-        var place =
-                PersistentMap.placeOfHash(form.hashOfPlain(in.all().hashCode(nameFrom, nameTo)));
-        tree.add(place, entry);
-        bound = bound.with(place, false, new Dot(replica, in.readVarint()), 0);
-        in.returnTo(end);
-        plain++;
-        copied.at(start, nameTo);
-    }
-
-    private void decode(int start, BiConsumer<K, V> decoded) {
-        in.returnTo(start);
         var key = form.readKey(in.readBytes(), in);
         var valueFrom = in.position();
         var value = form.read(key, in);
@@ -144,14 +82,15 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
             throw in.malformed(valueFrom, "something of '" + form.name(key) + "'", "nothing");
         }
         if (latest != null && latest.compareTo(key) >= 0) {
-            throw unordered(start, latest, key);
+            throw in.malformed(start, what + " in ascending order", latest + " before " + key);
         }
         latest = key;
         entry.writeRaw(in.all(), start, valueFrom);
         if (form.isLarge(value)) {
             large = large.with(key, value);
         } else {
-            form.write(key, value, entry);
+            base = base == EntryBase.NONE ? form.baseOf(value) : base;
+            form.writeKept(key, value, base, entry);
         }
         var place = PersistentMap.place(key);
         tree.add(place, entry);

@@ -99,7 +99,9 @@ public record FieldExpiryIndex(ByteTree dues, long hidden) implements Weighed {
     }
 
     public static FieldExpiryIndex readKept(CausalReader in) {
-        return in.readBoolean() ? NONE : new FieldExpiryIndex(ByteTree.read(in), SHOWN);
+        return in.readBoolean()
+                ? NONE
+                : new FieldExpiryIndex(ByteTree.read(in, ByteTree.EMPTY), SHOWN);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotMap;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.image.ImageReader;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -125,6 +126,10 @@ public final class Members implements Weighed {
         return of(new EntryReader<>(FORM, "keys", in).read(EMPTY.entries, (_, _) -> {}));
     }
 
+    public static Members readImage(ImageReader image) {
+        return of(EntryImage.read(EMPTY.entries, image));
+    }
+
     public static Members readKept(CausalReader in) {
         return new Members(EntryMap.readKept(FORM, in));
     }
@@ -163,17 +168,6 @@ public final class Members implements Weighed {
         @Override
         public DotSet read(Bytes member, CausalReader in) {
             return in.skip(1) ? in.readDot() : DotMap.readSome(in);
-        }
-
-        @Override
-        public int skipPlain(CausalReader in) {
-            if (!in.skip(1) || in.skip(0)) {
-                return NOT_PLAIN;
-            }
-            var dotAt = in.position();
-            in.readReplica();
-            in.readCounter();
-            return dotAt;
         }
 
         @Override

@@ -10,6 +10,8 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import io.minidote.json.JsonValue;
 import io.minidote.json.TextValue;
 import java.util.Comparator;
@@ -255,6 +257,21 @@ public final class Content implements Weighed {
         }
         return new Content(
                 NodeCodec.readValue(PathStep.Root.STEP, 0, true, in), Notes.readKept(in), NO_NODE);
+    }
+
+    public void writeImage(ImageWriter image) {
+        image.item().writeBoolean(isCompact());
+        if (isCompact()) {
+            write(image.item());
+        } else {
+            NodeImage.write(tree, image);
+        }
+    }
+
+    public static Content readImage(ImageReader image) {
+        return image.item().readBoolean()
+                ? readKept(image.item())
+                : of(NodeImage.read(PathStep.Root.STEP, 0, image));
     }
 
     private Bytes bytes() {

@@ -47,7 +47,7 @@ final class JsonNode implements Siblings {
 
     private final DotSet awaited;
 
-    private JsonNode(
+    JsonNode(
             PathStep step,
             boolean exists,
             List<Assigned> values,

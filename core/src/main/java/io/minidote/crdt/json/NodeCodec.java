@@ -10,6 +10,7 @@ import io.minidote.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// A document that is not packable, as bytes. They depend only on its entries, not on the way in
@@ -44,13 +45,7 @@ final class NodeCodec {
         for (var value : node.values) {
             writeValue(value, node.step, out);
         }
-        var edits = node.edits.list();
-        out.writeVarint(edits.size());
-        for (var edit : edits) {
-            out.writeVarint(edit.rank());
-            out.writeDot(edit.dot());
-            JsonEdit.write(edit.edit(), out);
-        }
+        writeEdits(node.edits.list(), out);
         out.writeVarint(node.edits.known());
         var packable = new ArrayList<Slice>();
         for (var leaf : node.children.leaves()) {
@@ -86,6 +81,12 @@ final class NodeCodec {
     }
 
     static void writeValue(Assigned value, PathStep step, CausalWriter out) {
+        writeHead(value, step, out);
+        out.writeBytes(value.whole());
+    }
+
+    /// Writes a value without its text.
+    static void writeHead(Assigned value, PathStep step, CausalWriter out) {
         out.writeDot(value.dot());
         if (value.time() == Assigned.NO_TIME) {
             out.writeByte(value.isPart() ? PART : STABLE);
@@ -97,11 +98,15 @@ final class NodeCodec {
             out.writeVarint(value.position());
         }
         out.writeVarint(value.folded());
-        out.writeBytes(value.whole());
     }
 
     /// @param isKept whether this replica has written the bytes, so that the text needs no check
     static Assigned readValue(PathStep step, int depth, boolean isKept, CausalReader in) {
+        return readValue(
+                step, in, () -> isKept ? in.readBytes() : JsonEffect.readValue(depth, in).bytes());
+    }
+
+    static Assigned readValue(PathStep step, CausalReader in, Supplier<Bytes> text) {
         var dot = in.readDot();
         var kind = in.readVarint(step instanceof PathStep.Root ? WEAK : PART, "a kind of value");
         var strength =
@@ -110,8 +115,8 @@ final class NodeCodec {
         var position =
                 step instanceof PathStep.Member ? in.readVarint(OrderKey.MOST, "a position") : 0;
         var folded = in.readVarint(OrderKey.MOST, "a rank");
-        var text = isKept ? in.readBytes() : JsonEffect.readValue(depth, in).bytes();
-        var value = new Assigned(dot, strength, time, position, text, folded);
+
+        var value = new Assigned(dot, strength, time, position, text.get(), folded);
         if (folded > 0 && value.isContainer()) {
             throw in.malformed(in.position(), "edits in a scalar", "some in a container");
         }
@@ -162,11 +167,7 @@ final class NodeCodec {
     }
 
     private static JsonEdits readEdits(CausalReader in) {
-        var edits =
-                in.readAscending(
-                        "edits",
-                        _ -> new Ranked(in.readCounter(), in.readDot(), JsonEdit.read(in)),
-                        edit -> edit);
+        var edits = readRanked(in);
         var first =
                 edits.stream().takeWhile(edit -> edit.rank() == edits.getFirst().rank()).count();
         var known = (int) in.readVarint(first, "the stable edits of a rank");
@@ -182,5 +183,21 @@ final class NodeCodec {
             throw in.malformed(start, "children of the value that is shown", "others");
         }
         return Slice.inside(text, Notes.read(text, in).list()).nodes(parent.shown.dot());
+    }
+
+    static void writeEdits(List<Ranked> edits, CausalWriter out) {
+        out.writeVarint(edits.size());
+        for (var edit : edits) {
+            out.writeVarint(edit.rank());
+            out.writeDot(edit.dot());
+            JsonEdit.write(edit.edit(), out);
+        }
+    }
+
+    static List<Ranked> readRanked(CausalReader in) {
+        return in.readAscending(
+                "edits",
+                _ -> new Ranked(in.readCounter(), in.readDot(), JsonEdit.read(in)),
+                edit -> edit);
     }
 }

@@ -6,6 +6,8 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
@@ -147,5 +149,38 @@ final class AddLog implements Weighed {
     @Override
     public long weight() {
         return weight;
+    }
+
+    void writeImage(ImageWriter image) {
+        forEach((claims, stamp) -> {
+            var out = image.item();
+            out.writeBoolean(true);
+            out.writeVarint(claims.length);
+            Arrays.stream(claims).forEach(out::writeVarint);
+            out.writeDot(stamp.dot());
+            out.writeVarint(stamp.first().counter());
+            out.writeClock(stamp.seen());
+        });
+        image.item().writeBoolean(false);
+    }
+
+    static AddLog readImage(ImageReader image) {
+        var log = EMPTY;
+        while (image.item().readBoolean()) {
+            var in = image.rest();
+            var claims = new int[in.readCount("claims")];
+            Arrays.setAll(claims, _ -> (int) in.readVarint(Integer.MAX_VALUE, "a claim"));
+            in.require(Arrays.stream(claims).allMatch(Ranks::isClaim), Ranks.A_CLAIM);
+            var dot = in.readDot();
+            log =
+                    log.with(
+                            claims,
+                            new Stamp(
+                                    dot,
+                                    new Dot(dot.replica(), in.readCounter()),
+                                    in.readClock(),
+                                    HybridTime.ZERO));
+        }
+        return log;
     }
 }

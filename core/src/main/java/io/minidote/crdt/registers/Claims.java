@@ -7,6 +7,8 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.Arrays;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -118,6 +120,16 @@ public final class Claims implements Weighed {
 
     public void write(CausalWriter out) {
         index().write(out);
+    }
+
+    /// The log stays a log: as an index it may take three times the memory.
+    public void writeImage(ImageWriter image) {
+        base.write(image.item());
+        log.writeImage(image);
+    }
+
+    public static Claims readImage(ImageReader image) {
+        return of(ClaimIndex.read(image.item()), AddLog.readImage(image));
     }
 
     public static Claims read(CausalReader in) {

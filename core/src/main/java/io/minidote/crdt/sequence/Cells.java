@@ -1,5 +1,6 @@
 package io.minidote.crdt.sequence;
 
+import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -95,6 +96,16 @@ final class Cells {
             var at = cells.length - POSITION * (count - index);
             cells[at] = (byte) start;
             cells[at + 1] = (byte) (start >> Byte.SIZE);
+        }
+    }
+
+    /// Checks the positions in foreign bytes.
+    static void check(Bytes cells, int count, ByteReader in) {
+        in.require(
+                count >= 0 && count <= 1 + cells.length() / POSITION, "a position for each cell");
+        for (var i = 0; i < count; i++) {
+            in.require(
+                    start(cells, count, i) <= start(cells, count, i + 1), "cells in their order");
         }
     }
 }

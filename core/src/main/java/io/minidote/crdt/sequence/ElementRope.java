@@ -4,6 +4,8 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -239,7 +241,31 @@ public final class ElementRope extends Rope<ElementRope> {
     }
 
     static ElementRope readLeaf(ByteReader in, int count) {
-        return new ElementRope(in.readBytes(), count);
+        var cells = in.readBytes();
+        if (in.isDistrusted()) {
+            Cells.check(cells, count, in);
+        }
+        return new ElementRope(cells, count);
+    }
+
+    void writeImage(ImageWriter image) {
+        forEachLeaf(
+                this,
+                leaf -> {
+                    image.count((int) leaf.size);
+                    image.bytes(leaf.cells);
+                });
+        image.count(0);
+    }
+
+    static ElementRope readImage(ImageReader image) {
+        var leaves = new ArrayList<ElementRope>();
+        for (var count = image.count(); count > 0; count = image.count()) {
+            var cells = image.bytes();
+            Cells.check(cells, count, image.rest());
+            leaves.add(new ElementRope(cells, count));
+        }
+        return root(EMPTY.replacedBy(leaves), EMPTY);
     }
 
     /// Collects elements in their order.

@@ -3,6 +3,7 @@ package io.minidote.crdt.sequence;
 import io.minidote.base.Weighed;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// A node of an immutable B-tree whose entries are ordered by position. This class keeps the tree
@@ -35,6 +36,16 @@ public abstract class Rope<N extends Rope<N>> implements Weighed {
 
     /// None for a leaf. The array must not be changed.
     abstract N[] children();
+
+    /// Passes the leaves that have entries, in their order.
+    static <N extends Rope<N>> void forEachLeaf(N node, Consumer<N> action) {
+        if (node.height == 0 && node.size > 0) {
+            action.accept(node);
+        }
+        for (var child : node.children()) {
+            forEachLeaf(child, action);
+        }
+    }
 
     /// The number of children that counts for the balance.
     int width() {

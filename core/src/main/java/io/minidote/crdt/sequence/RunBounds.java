@@ -1,5 +1,7 @@
 package io.minidote.crdt.sequence;
 
+import io.minidote.base.ByteReader;
+import io.minidote.base.ByteWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaNumbers;
@@ -231,5 +233,19 @@ public final class RunBounds {
             }
             return false;
         }
+    }
+
+    static void write(long[] bounds, ReplicaNumbers numbers, ByteWriter out) {
+        for (var bound : copy(bounds, numbers)) {
+            out.writeVarint(bound);
+        }
+    }
+
+    static long[] read(ReplicaNumbers numbers, ByteReader in) {
+        var bounds = none(numbers);
+        for (var i = 0; i < bounds.length; i++) {
+            bounds[i] = in.readVarint();
+        }
+        return bounds;
     }
 }

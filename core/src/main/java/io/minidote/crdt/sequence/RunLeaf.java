@@ -300,19 +300,29 @@ public final class RunLeaf extends RunNode {
         out.writeBytes(cells);
         out.writeVarint(size);
         out.writeVarint(shown);
-        for (var bound : RunBounds.copy(bounds, numbers)) {
-            out.writeVarint(bound);
-        }
+        RunBounds.write(bounds, numbers, out);
     }
 
     static RunLeaf read(ByteReader in, ReplicaNumbers numbers) {
         var cells = in.readBytes();
         var count = (int) in.readVarint();
         var shown = in.readVarint();
-        var bounds = RunBounds.none(numbers);
-        for (var i = 0; i < bounds.length; i++) {
-            bounds[i] = in.readVarint();
+        var bounds = RunBounds.read(numbers, in);
+        if (in.isDistrusted()) {
+            in.require(
+                    checked(cells, count, numbers, in).shown == shown,
+                    "the number of visible elements");
         }
         return new RunLeaf(cells, count, shown, bounds, numbers);
+    }
+
+    Bytes cells() {
+        return cells;
+    }
+
+    /// A leaf of foreign cells.
+    static RunLeaf checked(Bytes cells, int count, ReplicaNumbers numbers, ByteReader in) {
+        Cells.check(cells, count, in);
+        return measured(cells, count, numbers);
     }
 }

@@ -8,6 +8,8 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -426,6 +428,41 @@ public final class Runs implements Weighed {
         var numbers = ReplicaNumbers.read(in);
         var leaf = RunLeaf.read(in, numbers);
         return new Runs(leaf, ElementRope.readLeaf(in, (int) leaf.shown), numbers, 0);
+    }
+
+    // --- in a snapshot
+
+    public void writeImage(ImageWriter image) {
+        numbers.write(image.item());
+        Rope.forEachLeaf(
+                tree,
+                leaf -> {
+                    image.count((int) leaf.size);
+                    image.item().writeBoolean(leaf instanceof Tombstones);
+                    if (leaf instanceof Tombstones removed) {
+                        removed.writeImage(numbers, image);
+                    } else {
+                        image.bytes(((RunLeaf) leaf).cells());
+                    }
+                });
+        image.count(0);
+        elements.writeImage(image);
+    }
+
+    public static Runs readImage(ImageReader image) {
+        var numbers = ReplicaNumbers.read(image.item());
+        var leaves = new ArrayList<RunNode>();
+        for (var count = image.count(); count > 0; count = image.count()) {
+            leaves.add(
+                    image.item().readBoolean()
+                            ? Tombstones.readImage(count, numbers, image)
+                            : RunLeaf.checked(image.bytes(), count, numbers, image.rest()));
+        }
+        var runs =
+                new Runs(
+                        RunLeaf.EMPTY.replacedBy(leaves), ElementRope.readImage(image), numbers, 0);
+        image.require(runs.tree.shown == runs.elements.size, "an element for each visible place");
+        return runs;
     }
 
     /// Collects filled runs in their order.

@@ -6,6 +6,8 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.sequence.Runs.Place;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,5 +143,19 @@ final class Tombstones extends RunNode {
         var left = new ArrayList<Run>();
         runs().forEach(run -> run.stabilize(stable, left));
         return with(left);
+    }
+
+    void writeImage(ReplicaNumbers all, ImageWriter image) {
+        RunBounds.write(bounds, all, image.item(blocks));
+    }
+
+    static Tombstones readImage(int count, ReplicaNumbers numbers, ImageReader image) {
+        var blocks = image.itemBytes();
+        var sum = 0L;
+        for (var in = new ByteReader(blocks); in.remaining() > 0; in.skipBytes()) {
+            sum += in.readVarint(count, "removed runs");
+        }
+        image.require(sum == count, "the number of removed runs");
+        return new Tombstones(blocks, count, RunBounds.read(numbers, image.rest()), numbers);
     }
 }

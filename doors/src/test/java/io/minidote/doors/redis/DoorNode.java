@@ -445,7 +445,8 @@ final class DoorNode implements ReplicaAccess {
                     appended = saved.appends();
                     replicas.enqueue(this, new Input.Persisted(appended));
                 }
-                case Action.Draft(var slice, _) -> replicas.enqueue(this, new Input.Drafted(slice));
+                case Action.Draft(var slice, _, _) ->
+                        replicas.enqueue(this, new Input.Drafted(slice));
                 case Action.Propose propose -> replicas.propose(propose);
                 case Action.KeepLog _,
                         Action.DropDraft _,

@@ -173,7 +173,7 @@ public final class Measurement {
                     appended = saved.appends();
                     take(new Input.Persisted(appended));
                 }
-                case Action.Draft(var slice, _) -> take(new Input.Drafted(slice));
+                case Action.Draft(var slice, _, _) -> take(new Input.Drafted(slice));
                 case Action.KeepLog _,
                         Action.DropDraft _,
                         Action.KeepState _,

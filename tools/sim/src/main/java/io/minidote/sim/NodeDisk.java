@@ -247,13 +247,14 @@ final class NodeDisk {
         }
     }
 
-    void draft(List<Objects.Entry<?, ?, ?>> objects) throws IOException {
+    void draft(List<Objects.Entry<?, ?, ?>> objects, int level) throws IOException {
         run.tally.add(Count.SLICE_MERGED);
         if (!objects.isEmpty()) {
             check(DraftCodec.LEVEL, "a draft");
-            drafted.add(DraftCodec.objects(objects));
+            check(level, "the form of a draft");
+            drafted.addAll(SavedCodec.collect(sink -> DraftCodec.objects(objects, level, sink)));
         }
-        draft.add(objects);
+        draft.add(objects, level);
     }
 
     void keep(SnapshotDraft received) throws IOException {
@@ -336,8 +337,7 @@ final class NodeDisk {
     }
 
     private void write(SavedState saved) throws IOException {
-        var chunks = new ArrayList<Bytes>();
-        SavedCodec.write(saved).forEachRemaining(chunks::add);
+        var chunks = SavedCodec.chunks(saved);
         run.tell(new Event.Saved(self, fingerprint(chunks)));
         snapshots.write(saved.appends(), chunks.iterator());
     }

@@ -459,8 +459,8 @@ final class RunningNode {
             }
             case Action.KeepState() -> disk.keep(transfers.keep());
             case Action.KeepLog kept -> disk.keep(kept);
-            case Action.Draft(var slice, var objects) -> {
-                disk.draft(objects);
+            case Action.Draft(var slice, var objects, var level) -> {
+                disk.draft(objects, level);
                 later(chance.between(50, 10_000), () -> take(new Input.Drafted(slice)));
             }
             case Action.ToGroup order -> group.orElseThrow().perform(order);

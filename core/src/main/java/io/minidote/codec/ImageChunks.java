@@ -1,0 +1,111 @@
+package io.minidote.codec;
+
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Crdt;
+import io.minidote.image.ImageWriter;
+import io.minidote.state.Objects;
+import io.minidote.state.Slot;
+import io.minidote.store.KeyMap;
+import java.nio.ByteBuffer;
+import java.util.function.Consumer;
+
+/// Writes objects as they lie in memory, in chunks of bounded size. [ImageChunkReader] reads them.
+///
+/// A chunk begins with [#MARK], and has entries that begin with their kind. The bytes of an array
+/// or a page may continue in further chunks.
+final class ImageChunks implements ImageWriter.Sink {
+    /// No data type has this number, with which a chunk of the earlier form begins.
+    static final int MARK = 0;
+
+    static final int RECORD = 1;
+    static final int ARRAY = 2;
+    static final int PAGE = 3;
+
+    /// These two end an image: that of an object, or the head of a bucket.
+    static final int OBJECT = 4;
+
+    static final int BUCKET = 5;
+
+    private final int chunkBytes;
+    private final Consumer<Bytes> chunks;
+    private final ByteWriter out = new ByteWriter();
+    private final ImageWriter image = new ImageWriter(this);
+
+    /// @param chunkBytes the size at which a chunk ends; at most one record exceeds it
+    ImageChunks(int chunkBytes, Consumer<Bytes> chunks) {
+        this.chunkBytes = chunkBytes;
+        this.chunks = chunks;
+    }
+
+    void write(Bytes bucket, KeyMap<Slot> keys) {
+        keys.numbers().write(image.item(bucket));
+        image.count(keys.size());
+        image.end();
+        begin(BUCKET);
+        keys.send(
+                new KeyMap.Sink<>() {
+                    @Override
+                    public void accept(Bytes key, Slot slot) {
+                        slot.forEach(bucket, key, object -> write(object));
+                    }
+
+                    @Override
+                    public void acceptBytes(Bytes key, Bytes value) {
+                        begin(RECORD);
+                        out.writeBytes(key);
+                        out.writeBytes(value);
+                    }
+                });
+    }
+
+    <S extends Crdt<S, O, E>, O, E> void write(Objects.Entry<S, O, E> object) {
+        FrameCodec.writeKey(object.key(), image.item());
+        object.key().type().writeImage(object.state(), image);
+        image.end();
+        begin(OBJECT);
+    }
+
+    @Override
+    public void array(Bytes array) {
+        begin(ARRAY);
+        out.writeVarint(array.length());
+        copy(array.asBuffer());
+    }
+
+    @Override
+    public void page(ByteWriter page) {
+        begin(PAGE);
+        out.writeVarint(page.length());
+        page.moveTo(this::copy);
+    }
+
+    private void copy(ByteBuffer bytes) {
+        while (bytes.hasRemaining()) {
+            makeRoom();
+            out.writeRaw(bytes, Math.min(bytes.remaining(), chunkBytes - out.length()));
+        }
+    }
+
+    private void begin(int kind) {
+        makeRoom();
+        out.writeByte(kind);
+    }
+
+    private void makeRoom() {
+        if (out.length() >= chunkBytes) {
+            flush();
+        }
+        if (out.length() == 0) {
+            out.writeByte(MARK);
+        }
+    }
+
+    /// Ends the current chunk.
+    void flush() {
+        if (out.length() > 0) {
+            chunks.accept(out.toBytes());
+            out.clear();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.minidote.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Key;
+import io.minidote.membership.Membership;
+import io.minidote.state.Objects;
+import io.minidote.state.RememberedReplies;
+import io.minidote.state.SavedState;
+import io.minidote.state.View;
+import java.util.List;
+import java.util.TreeMap;
+
+/// Passes objects through the chunks of a snapshot.
+public final class Images {
+    static final Bytes BUCKET = Bytes.of("0");
+
+    private Images() {}
+
+    static SavedState saved(Objects objects) {
+        var view =
+                new View(
+                        VectorClock.EMPTY,
+                        VectorClock.EMPTY,
+                        HybridTime.ZERO,
+                        objects,
+                        Membership.NONE,
+                        RememberedReplies.NONE,
+                        true);
+        return new SavedState(0, view, new TreeMap<>(), HybridTime.ZERO);
+    }
+
+    public static List<Bytes> chunks(Objects objects, int chunkBytes) {
+        return SavedCodec.collect(sink -> SavedCodec.write(saved(objects), chunkBytes, sink));
+    }
+
+    public static Objects read(List<Bytes> chunks, SavedCodec.Reader reader) {
+        chunks.forEach(chunk -> assertThat(reader.accept(chunk)).isInstanceOf(Decoded.Value.class));
+        assertThat(reader.mayEnd()).isTrue();
+        return reader.finish().view().objects();
+    }
+
+    /// The state as a start would load it from its image, which must be equal.
+    public static <S extends Crdt<S, O, E>, O, E> S reloaded(DataType<S, O, E> type, S state) {
+        var key = new Key<>(BUCKET, Bytes.of("key"), type);
+        var objects = Objects.NONE.builder();
+        objects.put(key, state);
+        var read = read(chunks(objects.build(), 300), new SavedCodec.Reader()).get(key);
+        assertThat(read).isEqualTo(state);
+        return read;
+    }
+}
