@@ -120,7 +120,7 @@ class MixedReleasesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"THIRD", "FOURTH"})
+    @EnumSource(names = {"THIRD", "FOURTH", "FIFTH"})
     void laterReleaseIsUpgradedAndItsStrongKeysStayStrong(Released release) throws Exception {
         start(release, "--http-port=off", "--script-timeout=60s");
         awaitNewFormats();

@@ -16,7 +16,8 @@ enum Released {
     FIRST("0f73bf2", "minidote.jar"),
     SECOND("4e3a289d", "lib/minidote.jar"),
     THIRD("ada4d1bf", "lib/minidote.jar"),
-    FOURTH("56d83666", "lib/minidote.jar");
+    FOURTH("56d83666", "lib/minidote.jar"),
+    FIFTH("4b7549be", "lib/minidote.jar");
 
     private static final Path SAMPLES = Path.of("src/test/resources/io/minidote/cli/released");
 

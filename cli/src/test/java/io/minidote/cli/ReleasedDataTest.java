@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import static io.minidote.cli.Released.FIFTH;
 import static io.minidote.cli.Released.FIRST;
 import static io.minidote.cli.Released.FOURTH;
 import static io.minidote.cli.Released.SECOND;
@@ -55,6 +56,28 @@ class ReleasedDataTest {
             check(node, Transcript.of(release, "reads"));
             restartGroup(node);
             check(node, Transcript.of(release, "updates"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"killed", "clean", "joined"})
+    void dataOfTheFifthReleaseKeepsItsIndexes(String archive) throws IOException {
+        var settings =
+                archive.equals("joined")
+                        ? Map.of("node.name", "b", "found", "true")
+                        : Map.<String, String>of();
+        try (var node = open(FIFTH.unpack(archive, folder), settings)) {
+            check(node, Transcript.of(FIFTH, "reads"));
+            check(node, Transcript.of(FIFTH, "updates"));
+        }
+    }
+
+    @Test
+    void backupOfTheFifthReleaseBringsIndexes() throws IOException {
+        try (var node = open(folder.resolve("data"), Map.of())) {
+            restore(FIFTH, node);
+            check(node, Transcript.of(FIFTH, "reads"));
+            check(node, Transcript.of(FIFTH, "updates"));
         }
     }
 
@@ -137,7 +160,9 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
+    @EnumSource(
+            names = {"FIRST", "FIFTH"},
+            mode = EnumSource.Mode.EXCLUDE)
     void concurrentUpdatesThatAreNotStableAreRead(Released release) throws IOException {
         var settings = Map.of("node.name", "a", "found", "true");
         try (var node = open(release.unpack("concurrent", folder), settings)) {

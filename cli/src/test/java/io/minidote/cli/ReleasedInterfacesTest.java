@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.client.Reply;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
+import io.minidote.memory.MemoryUse;
 import java.io.IOException;
 import java.net.Proxy;
 import java.net.URI;
@@ -53,7 +54,14 @@ class ReleasedInterfacesTest {
         httpPort = ports.getLast().toString();
         var first = Map.of("node.name", "a", "peer.port", peerPort, "http.port", httpPort);
         nodes.add(NodeInTest.serving(folder.resolve("a"), first));
-        var second = Map.of("node.name", "b", "join", NodePlace.HOST + ":" + peerPort);
+        var second =
+                Map.of(
+                        "node.name",
+                        "b",
+                        "node.site",
+                        "paris",
+                        "join",
+                        NodePlace.HOST + ":" + peerPort);
         nodes.add(NodeInTest.serving(folder.resolve("b"), second));
         shards = new ShardsInTest(folder, 2, 1, Map.of());
         shards.start(0, 0, Map.of("http.port", "" + shards.httpPort(0, 0)));
@@ -93,6 +101,15 @@ class ReleasedInterfacesTest {
     @EnumSource
     void statusFieldsRemain(Released release) throws IOException {
         call("SAVE"); // some fields appear only after a snapshot
+        // Only `minidote serve` measures its process.
+        nodes.getFirst()
+                .server()
+                .node()
+                .memoryGuard()
+                .reportProcess(
+                        new MemoryUse(0, 0, 0, Runtime.getRuntime().maxMemory(), 0, 0),
+                        false,
+                        System.nanoTime());
         var fields = release.lines("status-fields.txt");
         await().atMost(SOON)
                 .untilAsserted(() ->
@@ -110,9 +127,10 @@ class ReleasedInterfacesTest {
     @ParameterizedTest
     @EnumSource(names = "FIRST", mode = EnumSource.Mode.EXCLUDE)
     void metricsKeepTheirTypesAndLabels(Released release) throws IOException {
-        // Some metrics appear only after an update, an error or a snapshot.
+        // Some metrics appear only after an update, an error or a snapshot, or with an index.
         call("SET", "key", "text");
         call("INCR", "key");
+        call("FT._CREATEIFNX", "index", "SCHEMA", "t", "TAG");
         call("SAVE");
         get("/livez");
         // A name without a type is a metric that only a node in trouble has.
