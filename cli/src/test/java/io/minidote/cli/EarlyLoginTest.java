@@ -4,10 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.cli.server.Server;
+import io.minidote.doors.redis.Commands;
 import io.minidote.doors.redis.RedisDoor;
+import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
+import io.minidote.doors.users.LoginBarrier;
 import io.minidote.local.FreePorts;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
@@ -70,6 +73,7 @@ class EarlyLoginTest {
             var seemsOpen = send(door.address(), "AUTH default other\r\nGET n");
             assertThat(send(door.address(), "PING").readLine()).startsWith("-LOADING");
 
+            assertThat(send(door.address(), "SHUTDOWN").readLine()).startsWith("-LOADING");
             node.start(settings(0, Map.of()));
             assertThat(user.lines().limit(2)).containsExactly("+OK", ":1");
             assertThat(hello.readLine()).startsWith("%");
@@ -86,7 +90,9 @@ class EarlyLoginTest {
         try (var joining = Server.open(settings(1, join))) {
             var user = send(joining.redis(), "AUTH app pw");
             var second = send(joining.redis(), "AUTH stored");
-            assertThat(send(joining.redis(), "AUTH own").readLine()).isEqualTo("+OK");
+            var own = send(joining.redis(), "AUTH own");
+            var ownRequests = sockets.getLast().getOutputStream();
+            assertThat(own.readLine()).isEqualTo("+OK");
             assertThat(status(joining, "default:own")).isEqualTo(200);
             assertThat(status(joining, "default:stored")).isEqualTo(503);
             assertThat(status(joining, "app:pw")).isEqualTo(503);
@@ -94,8 +100,63 @@ class EarlyLoginTest {
             try (var _ = Server.open(settings(0, Map.of()))) {
                 assertThat(user.readLine()).isEqualTo("+OK");
                 assertThat(second.readLine()).isEqualTo("+OK");
+                ownRequests.write("INCR n\r\n".getBytes(UTF_8));
+                assertThat(own.readLine()).isEqualTo(":1");
                 assertThat(status(joining, "app:pw")).isEqualTo(200);
                 assertThat(status(joining, "app:other")).isEqualTo(401);
+            }
+        }
+    }
+
+    @Test
+    void aProvisionalLoginOfADisabledUserOpensNoCommand() throws IOException {
+        try (var server = Server.open(settings(0, Map.of()))) {
+            assertThat(
+                            send(server.redis(), "AUTH stored\r\nACL SETUSER default off")
+                                    .lines()
+                                    .limit(2))
+                    .containsExactly("+OK", "+OK");
+        }
+        var join = Map.of("join", "127.0.0.1:" + peerPorts.getFirst(), "redis.password", "own");
+        try (var joining = Server.open(settings(1, join));
+                var early = Peer.at(joining.redis().getPort())) {
+            var monitor = send(joining.redis(), "AUTH own\r\nMONITOR");
+            early.run("AUTH own");
+            assertThat(monitor.lines().limit(2)).containsExactly("+OK", "+OK");
+            assertThat(new LoginBarrier(joining.node()).hasReadDisk()).isTrue();
+            assertThat(
+                            early.connection()
+                                    .call("CONFIG", "SET", "requirepass", "x")
+                                    .failsWith("LOADING"))
+                    .isTrue();
+
+            try (var member = Server.open(settings(0, Map.of("redis.password", "own")))) {
+                assertThat(
+                                send(member.redis(), "AUTH own\r\nGET k")
+                                        .lines()
+                                        .skip(1)
+                                        .findFirst()
+                                        .orElseThrow())
+                        .matches("-(NOAUTH|LOADING).*");
+                ShardsInTest.eventually(() -> assertThat(joining.node().hasLoaded()).isTrue());
+                assertThat(early.connection().call("GET", "k").failsWith("NOAUTH")).isTrue();
+                for (var command : Commands.ALL) {
+                    if (command.isThere()
+                            && !(command.action() instanceof Command.Action.Contain)
+                            && !command.flags().contains("no_auth")) {
+                        var request =
+                                command.spoken()
+                                        + " 1"
+                                                .repeat(
+                                                        Math.abs(command.arity())
+                                                                - (command.isSubcommand() ? 2 : 1));
+                        assertThat(early.connection().call(request.split(" ")).toString())
+                                .as(request)
+                                .contains("NOAUTH");
+                    }
+                }
+                assertThat(monitor.readLine()).isNull();
+                assertThat(status(joining, "default:own")).isEqualTo(401);
             }
         }
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -116,7 +118,7 @@ class ShardedSearchTest {
 
     @Test
     void eachShardAppliesItsOwnRights() throws IOException {
-        try (var shards = ShardsInTest.serving(folder, 2, 1, Map.of());
+        try (var shards = ShardsInTest.serving(folder, 2, 1, Map.of("http.port", "0"));
                 var first = shards.connect(0, 0);
                 var second = shards.connect(1, 0);
                 var ann = shards.connect(0, 0)) {
@@ -162,6 +164,9 @@ class ShardedSearchTest {
             for (var change :
                     List.of("DELUSER ann", "SETUSER ann off +@all ~*", "SETUSER ann on -@search")) {
                 call(second, "ACL " + change);
+                for (var method : List.of("GET", "DELETE")) {
+                    assertThat(statusForAnn(shards, method)).as(method).isEqualTo(403);
+                }
                 for (var line : all) {
                     assertThat(call(ann, line))
                             .as(line)
@@ -205,6 +210,21 @@ class ShardedSearchTest {
             assertThat(call(admin, "FT.DROPINDEX j")).isEqualTo("OK");
             assertThat(call(admin, "FT.CREATE j " + docs)).isEqualTo("OK");
             assertThat(call(admin, "FT.SEARCH j * NOCONTENT")).isEqualTo("[1 doc:{k1}]");
+        }
+    }
+
+    private static int statusForAnn(ShardsInTest shards, String method) throws IOException {
+        var request =
+                (HttpURLConnection)
+                        URI.create(shards.httpAddress(0, 0) + "/v1/indexes/0/i")
+                                .toURL()
+                                .openConnection();
+        request.setRequestMethod(method);
+        request.setRequestProperty("Authorization", "Basic YW5uOmFueQ=="); // ann:any
+        try {
+            return request.getResponseCode();
+        } finally {
+            request.disconnect();
         }
     }
 

@@ -137,6 +137,12 @@ final class ShardsInTest implements AutoCloseable {
         running.clear();
     }
 
+    String httpAddress(int shard, int site) {
+        return Objects.requireNonNull(running.get(name(shard, site)))
+                .http()
+                .replace("HTTP at ", "");
+    }
+
     Node node(int shard, int site) {
         return Objects.requireNonNull(running.get(name(shard, site))).node();
     }

@@ -329,7 +329,7 @@ final class ClientRequests {
             }
         }
         reportExpired();
-        context.blockedUpdates.late(context.steadyTime).forEach(writer::giveUp);
+        context.blockedUpdates.late(context.steadyTime).forEach(writer::timeOut);
         waitingForDelivered.late(context.now).forEach(late -> late(late, context.delivered()));
         waitingForPublished
                 .late(context.now)

@@ -42,7 +42,8 @@ public record Limit(Location name, long most, long millis) {
     /// @throws IllegalArgumentException if the cost is negative, or above the limit
     public Intent take(long cost) {
         check("the cost", cost, 0, most);
-        return writing -> take(writing, cost);
+        Intent taking = writing -> take(writing, cost);
+        return cost == 0 ? taking.reading() : taking;
     }
 
     private Intent.Outcome take(Writing writing, long cost) {

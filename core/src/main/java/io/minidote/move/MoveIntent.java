@@ -1,5 +1,6 @@
 package io.minidote.move;
 
+import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
 import io.minidote.replica.Writing;
@@ -31,5 +32,10 @@ public record MoveIntent(Intent intent) implements Intent, Intent.Facts {
     @Override
     public boolean isOfMove() {
         return true;
+    }
+
+    @Override
+    public CopyNeed copyNeed(Writing writing) {
+        return intent.facts().copyNeed(writing);
     }
 }

@@ -27,14 +27,12 @@ public interface Intent {
 
     /// The same intent, exempt from the [CopyRule].
     default Intent withoutCopies() {
-        var exempt =
-                new Facts() {
-                    @Override
-                    public CopyNeed copyNeed(Writing writing) {
-                        return CopyNeed.NEVER;
-                    }
-                };
-        return new Labelled(this::on, facts().bytes(), facts().request(), exempt);
+        return new WithCopyNeed(this, CopyNeed.NEVER);
+    }
+
+    /// The same intent for a request that is meant to read. Its reply confirms no earlier write.
+    default Intent reading() {
+        return new WithCopyNeed(this, CopyNeed.IF_CHANGED);
     }
 
     /// The same intent, done once under an id, whichever user and request come with it.
@@ -103,7 +101,7 @@ public interface Intent {
         ///
         /// @param writing the transaction that it has run on
         default CopyNeed copyNeed(Writing writing) {
-            return CopyNeed.IF_CHANGED;
+            return onlyLooks() ? CopyNeed.IF_CHANGED : CopyNeed.ALWAYS;
         }
 
         /// Whether it also runs while a move keeps clients from writing.

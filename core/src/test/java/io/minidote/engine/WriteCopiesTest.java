@@ -31,8 +31,9 @@ class WriteCopiesTest {
                     List.of(
                             new Change<>(
                                     KEY, new AddWinsSet.Operation.Add(List.of(Bytes.of("x"))))));
-    private static final Intent READ =
+    private static final Intent UNCHANGING =
             writing -> new Intent.Outcome.Done(writing.read(KEY).exists());
+    private static final Intent READ = UNCHANGING.reading();
 
     private final Cluster cluster = Cluster.running("a", "b", "c");
     private final Machine a = cluster.machine("a");
@@ -205,5 +206,30 @@ class WriteCopiesTest {
         ask("add", ADD);
         cluster.pass(50);
         assertThat(a.answer("add")).isInstanceOf(Response.Updated.class);
+    }
+
+    @Test
+    void anUpdateWithoutAChangeWaitsForTheCopiesOfEarlierOnes() {
+        require(a, "", 2, 1);
+        holdDisks();
+        ask("first", ADD);
+        assertThat(ask("repeated", UNCHANGING)).isSameAs(Cluster.NOT_YET);
+        sync(b);
+        assertThat(a.answer("repeated")).isInstanceOf(Response.Updated.class);
+    }
+
+    @Test
+    void aBlockedRequestKeepsItsNeedOfCopies() {
+        require(a, "", 2, 1);
+        holdDisks();
+        Intent blocking =
+                _ ->
+                        new Intent.Outcome.Expects(
+                                List.of(KEY), Duration.ofSeconds(9), false, UNCHANGING);
+        ask("read", blocking.reading());
+        ask("pop", blocking);
+        ask("push", ADD);
+        assertThat(a.answer("read")).isInstanceOf(Response.Updated.class);
+        assertThat(a.answer("pop")).isSameAs(Cluster.NOT_YET);
     }
 }

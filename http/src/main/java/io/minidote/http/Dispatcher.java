@@ -80,10 +80,14 @@ final class Dispatcher {
     private HttpAnswer answer(RouteTable.Found found, HttpAdmission admission) {
         found.route().demandKnown(found.call());
         var needsUser = found.route().right() != Right.NONE;
-        var call = needsUser ? found.call().as(gate.login(found.call())) : found.call();
-        if (isAboutData(found.route())) {
+        var isAboutData = isAboutData(found.route());
+        if (isAboutData) {
             admission.await(found.route().right() == Right.WRITE);
         }
+        var call =
+                needsUser
+                        ? found.call().as(gate.login(found.call(), admission, isAboutData))
+                        : found.call();
         if (needsUser) {
             gate.awaitNewest(call);
         }

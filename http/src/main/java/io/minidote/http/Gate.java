@@ -53,17 +53,32 @@ final class Gate {
 
     /// The user that a request names in its header `Authorization`, or `default`.
     ///
+    /// @param isAboutData whether the request has been admitted to use data. A starting node
+    ///   accepts only others
     /// @throws Problem if the password is wrong or missing, or if a starting node can't tell yet
-    Optional<LoggedInUser> login(Call call) {
+    Optional<LoggedInUser> login(Call call, HttpAdmission admission, boolean isAboutData) {
         if (users.isEmpty()) {
             return Optional.empty();
         }
         var hasLoaded = replica.hasLoaded();
-        var data = UserData.of(replica.view());
         var credentials = credentials(call);
+        if (credentials.isPresent()) {
+            admission.awaitUsers();
+        }
+        var user = login(call, credentials, hasLoaded);
+        if (isAboutData && !hasLoaded) {
+            throw replica.serving() instanceof ReplicaAccess.Serving.NotYet(var progress)
+                    ? new Problem(ProblemType.LOADING, progress)
+                    : notLoaded();
+        }
+        return Optional.of(user);
+    }
+
+    private LoggedInUser login(Call call, Optional<Credentials> credentials, boolean hasLoaded) {
+        var data = UserData.of(replica.view());
         if (credentials.isEmpty()) {
             if (users.get().areOpen(data)) {
-                return Optional.of(users.get().identity(Users.DEFAULT));
+                return users.get().identity(Users.DEFAULT);
             }
             throw new Problem(ProblemType.UNKNOWN_USER, "this node asks for a user and a password");
         }
@@ -79,7 +94,7 @@ final class Gate {
                     ? new Problem(ProblemType.UNKNOWN_USER, "the user or the password is wrong")
                     : notLoaded();
         }
-        return Optional.of(users.get().identity(name));
+        return users.get().identity(name);
     }
 
     private static Problem notLoaded() {

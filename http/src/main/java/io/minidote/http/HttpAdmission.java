@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.doors.users.LoginBarrier;
 import io.minidote.replica.ReplicaAccess;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -16,6 +17,9 @@ final class HttpAdmission {
 
     /// The epoch in which the connection was last admitted.
     private volatile int admitted = -1;
+
+    /// The epoch in which a login of the connection has last passed the barrier.
+    private volatile int loggedIn = -1;
 
     /// Complete unless an admitted request runs.
     private volatile CompletableFuture<Boolean> answered = CompletableFuture.completedFuture(true);
@@ -50,6 +54,16 @@ final class HttpAdmission {
                         ProblemType.LOADING, "the node stops, and has not run this request");
             }
             admitted = epoch;
+        }
+    }
+
+    /// Passes the [LoginBarrier], unless the connection has done so or the wait would be long.
+    void awaitUsers() {
+        var barrier = new LoginBarrier(replica);
+        var epoch = replica.failover().epoch(System.nanoTime());
+        if (epoch != admitted && epoch != loggedIn && !barrier.isBehind()) {
+            barrier.pass().join();
+            loggedIn = epoch;
         }
     }
 

@@ -167,7 +167,7 @@ final class ObjectUpdate {
                                     new Applied(minimal ? List.of() : read(writing::read)))
                             : outcome;
                 };
-        var intent = checked.holding(size.bytes());
+        var intent = (changes.isEmpty() ? checked.reading() : checked).holding(size.bytes());
         return call.requestId()
                 .map(id -> intent.once(named(id), result -> remember((Applied) result)))
                 .orElse(intent);

@@ -87,7 +87,13 @@ public final class EventLog {
 
     /// Takes out the oldest entries, so that `stay` of those seen here are left.
     public void trimTo(int stay) {
-        place.read().upToAllBut(stay).ifPresent(id -> place.update(new StreamOperation.Trim(id)));
+        var last = place.read().upToAllBut(stay);
+        if (last.isPresent()) {
+            place.update(new StreamOperation.Trim(last.get()));
+        } else {
+            // This call may confirm an earlier one, so it waits for copies like any update.
+            var _ = place.updateIf(_ -> false, new StreamOperation.Trim(StreamId.ZERO));
+        }
     }
 
     /// Takes out the entries seen here; those added meanwhile elsewhere stay.

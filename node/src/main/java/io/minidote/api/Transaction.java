@@ -35,6 +35,7 @@ public final class Transaction extends Database implements AutoCloseable {
     private final long number;
     private final InteractiveTransaction sketch;
     private boolean ifUnchanged;
+    private boolean mayWrite;
     private Consumer<VectorClock> onCommit = _ -> {};
     private State state = State.OPEN;
 
@@ -90,6 +91,7 @@ public final class Transaction extends Database implements AutoCloseable {
     @Override
     public void update(List<Change<?, ?, ?>> more) {
         requireOpen();
+        mayWrite |= !more.isEmpty();
         try {
             more.forEach(this::update);
         } catch (TakenBack ended) {
@@ -115,6 +117,7 @@ public final class Transaction extends Database implements AutoCloseable {
     @Override
     <S extends Crdt<S, O, E>, O, E, R> R inOneStep(
             Change<S, O, E> sample, Function<OpenObject<S, O>, R> step) {
+        mayWrite = true;
         return step.apply(
                 new OpenObject<>() {
                     @Override
@@ -151,7 +154,8 @@ public final class Transaction extends Database implements AutoCloseable {
     }
 
     private Intent intent() {
-        return sketch.intent(number);
+        var intent = sketch.intent(number);
+        return mayWrite ? intent : intent.reading();
     }
 
     private VectorClock committed(VectorClock clock) {

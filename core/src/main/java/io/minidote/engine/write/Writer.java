@@ -24,6 +24,7 @@ import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
+import io.minidote.replica.WithCopyNeed;
 import io.minidote.shard.Slots;
 import io.minidote.state.Location;
 import io.minidote.state.Move;
@@ -272,7 +273,22 @@ public final class Writer {
         return execute(update.id(), null, update.expects().again()).isEmpty();
     }
 
-    /// Answers a blocked update whose object has not appeared in time.
+    /// Answers a blocked update whose object has not appeared in time. An earlier attempt may have
+    /// taken the object, so the reply needs copies.
+    public void timeOut(BlockedUpdates.Update update) {
+        if (update.expects().again() instanceof WithCopyNeed(_, var need)
+                && need == CopyNeed.ALWAYS) {
+            var refusal = context.copies.refusal();
+            if (refusal != null) {
+                context.reply(update.id(), refusal);
+                return;
+            }
+            context.copies.require(update.id());
+        }
+        giveUp(update);
+    }
+
+    /// Ends the wait of a blocked update.
     public void giveUp(BlockedUpdates.Update update) {
         replyUpdated(update.id(), update.expects().otherwise());
     }
@@ -343,7 +359,11 @@ public final class Writer {
             shared.end();
         }
         if (outcome instanceof Intent.Outcome.Expects expects) {
-            return Optional.of(expects);
+            return Optional.of(
+                    context.copies.rule().isLocal()
+                            ? expects
+                            : expects.with(again ->
+                                    new WithCopyNeed(again, intent.facts().copyNeed(builder))));
         }
         if (!builder.lacking().isEmpty()) {
             builder.lacking().forEach(this::requestRights);

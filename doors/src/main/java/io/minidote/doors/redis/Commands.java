@@ -68,7 +68,7 @@ import java.util.stream.Stream;
 /// The list of all commands: each group has its rows where its commands are.
 public final class Commands {
 
-    static final List<Command> ALL =
+    public static final List<Command> ALL =
             Stream.of(
                             Strings.COMMANDS,
                             ConditionalStrings.COMMANDS,

@@ -53,4 +53,24 @@ class BrokenCopiesTest {
                                 1,
                                 rule.timeout())));
     }
+
+    @Test
+    void aReplicaThatWaitsOnlyAfterAChange() {
+        P16.notices(
+                BrokenReplicas.breaking(real ->
+                        new BrokenReplicas.Broken(real) {
+                            @Override
+                            Input input(Input input) {
+                                return input
+                                                instanceof
+                                                Input.Update(
+                                                        var id,
+                                                        var clock,
+                                                        var deadline,
+                                                        var intent)
+                                        ? new Input.Update(id, clock, deadline, intent.reading())
+                                        : input;
+                            }
+                        }));
+    }
 }

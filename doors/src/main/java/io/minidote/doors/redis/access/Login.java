@@ -22,6 +22,11 @@ public final class Login extends UserRights {
     /// a password is set later.
     private volatile boolean entered;
 
+    private boolean hasCredentials;
+
+    /// Whether its login was checked with users that may be old, and awaits a second check.
+    private volatile boolean isProvisional;
+
     /// @param description of the client, for the log of denials
     public Login(
             ClientInfo clientInfo,
@@ -43,12 +48,29 @@ public final class Login extends UserRights {
         become(name);
         clientInfo.user = name.text();
         entered = true;
+        isProvisional = false;
+        hasCredentials = true;
+    }
+
+    public void provisionallyAs(Bytes name) {
+        as(name);
+        isProvisional = true;
+    }
+
+    public boolean isProvisional() {
+        return isProvisional;
+    }
+
+    /// Whether it has sent no credentials, and still needs none.
+    public boolean isOpenToAll() {
+        return !hasCredentials && users().areOpen(UserData.of(replica.view()));
     }
 
     /// As if the client had just come.
     public void reset() {
         as(Users.DEFAULT);
         entered = false;
+        hasCredentials = false;
     }
 
     /// Whether it may ask for more than to log in. The users are unknown until the node has read
@@ -80,7 +102,7 @@ public final class Login extends UserRights {
     /// Whether it is certain who it is: while the disk is being read, users may have passwords that
     /// are not known yet.
     public boolean isCertain() {
-        return entered;
+        return entered && !isProvisional;
     }
 
     /// The user as the published view has it; nothing if it has been deleted.

@@ -204,6 +204,9 @@ public final class Outgoing {
     }
 
     public void writeMessages() {
+        if (client.login().isProvisional() && channel.isActive()) {
+            return;
+        }
         for (var next = messages.poll(); next != null; next = messages.poll()) {
             untaken.taken(next.bytes());
             if (!channel.isActive() || !next.isWanted().getAsBoolean()) {

@@ -2,6 +2,7 @@ package io.minidote.doors.redis.command;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -312,6 +313,20 @@ public record Command(
     /// Whether it runs a script that may change data.
     public boolean runsScripts() {
         return manner == Manner.RUNS_SCRIPTS;
+    }
+
+    /// A request needs copies even if it has changed nothing, unless its row says that it reads or
+    /// publishes.
+    public CopyNeed copyNeed(Request request, Writing writing) {
+        if (has(Trait.ONLY_READS, ReadContext.of(writing), request)) {
+            return CopyNeed.NEVER;
+        }
+        var someReads = fact(Fact.Reads.class);
+        return changing().isEmpty()
+                        || manner == Manner.PUBLISHES
+                        || (someReads != null && someReads.applies().test(request))
+                ? CopyNeed.IF_CHANGED
+                : CopyNeed.ALWAYS;
     }
 
     /// Whether it may block its client until an element arrives.

@@ -44,8 +44,11 @@ public enum Trait implements Fact {
     /// It runs at its own replica even if its key is strong.
     NEEDS_NO_ORDER,
 
-    /// The writer runs it, but it changes no keys and no libraries.
+    /// The writer runs it, but it changes no data.
     ONLY_READS,
+
+    /// It changes only the stored scripts. As in Redis, it runs while writes are paused or off.
+    STORES_SCRIPTS,
 
     /// An import sends it to every shard.
     FOR_EVERY_SHARD,
@@ -71,6 +74,9 @@ public enum Trait implements Fact {
 
     /// Its effects outlast the start, during which any client may be admitted.
     FOR_KNOWN_USERS,
+
+    /// It has to work at a node that can't join, but not before the users on disk are read.
+    FOR_STORED_USERS,
 
     /// Its connection belongs to a tool such as `minidote backup`, which has to stay at its node.
     OF_TOOLS,

@@ -8,20 +8,25 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.LoginBarrier;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
 import io.minidote.doors.users.WrongRule;
 import io.minidote.replica.Intent;
 import io.minidote.state.View;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// AUTH, HELLO and ACL SETUSER of one client. All later requests wait until the password is checked
 /// or hashed, which takes some time. Runs on the connection's event loop.
 ///
 /// A starting node may not know a user or its newest password yet. It refuses no login for that:
-/// the login waits for the data, because libraries fail their queued commands after any error.
+/// the login waits for the data, because libraries fail their queued commands after any error. A
+/// login that succeeds with old users is provisional, so that operators reach a node that can't
+/// start. It is checked again behind the [LoginBarrier].
 public final class Authentication {
 
     public static final Answer NOT_UPGRADED =
@@ -32,22 +37,27 @@ public final class Authentication {
     /// Maximum time that a login waits for the data. Then it gets LOADING.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+    /// Maximum time that a login waits for the users on disk. Tools have to report a longer start.
+    private static final Duration DISK_PATIENCE = Duration.ofSeconds(3);
 
-    /// A result that another thread provides.
-    private static final class Awaited<T> {
-        private volatile Optional<T> come = Optional.empty();
-    }
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
     private final Client client;
     private final ReplyQueue replyQueue;
     private final Updates updates;
     private final Login login;
+    private final ConnectionGate gate;
+    private final LoginBarrier barrier;
+
+    /// The number of successful logins. A second check concerns only the latest.
+    private int logins;
 
     /// Cancels the next look of a login that waits for the data.
     private Runnable cancelLook = () -> {};
 
-    Authentication(Client client, ReplyQueue replyQueue, Updates updates) {
+    Authentication(Client client, ReplyQueue replyQueue, Updates updates, ConnectionGate gate) {
+        this.gate = gate;
+        barrier = new LoginBarrier(client.door().replica());
         this.client = client;
         this.replyQueue = replyQueue;
         this.updates = updates;
@@ -59,22 +69,29 @@ public final class Authentication {
     }
 
     public void auth(Request request) {
-        var hasLoaded = client.door().replica().hasLoaded();
-        var data = UserData.of(client.replica().view());
         if (request.size() > 3) {
             replyQueue.reply(Errors.SYNTAX);
-        } else if (request.size() == 2 && users().areOpen(data)) {
-            if (hasLoaded) {
-                replyQueue.reply(Errors.NO_PASSWORD);
-            } else {
-                whenLoaded(() -> auth(request));
-            }
-        } else {
-            login(
-                    request.size() == 2 ? Users.DEFAULT : request.word(1),
-                    request.word(request.size() - 1),
-                    () -> Answer.OK);
+            return;
         }
+        var password = request.word(request.size() - 1);
+        if (request.size() == 3) {
+            login(request.word(1), password, () -> Answer.OK);
+        } else if (!users().areOpen(data())) {
+            login(Users.DEFAULT, password, () -> Answer.OK);
+        } else {
+            replyQueue.whenAlone(() ->
+                    whenCurrent(() -> {
+                        if (users().areOpen(data())) {
+                            replyQueue.reply(Errors.NO_PASSWORD);
+                        } else {
+                            judge(Users.DEFAULT, password, () -> Answer.OK);
+                        }
+                    }));
+        }
+    }
+
+    private UserData data() {
+        return UserData.of(client.replica().view());
     }
 
     public void hello(Request request) {
@@ -93,63 +110,128 @@ public final class Authentication {
 
     /// Begins when all earlier requests are answered, because they belong to the previous user.
     private void login(Bytes name, Bytes password, Supplier<Answer> then) {
-        replyQueue.whenAlone(() -> {
-            var hasLoaded = client.door().replica().hasLoaded();
-            var data = UserData.of(client.replica().view());
-            Runnable otherwise =
-                    hasLoaded
-                            ? () -> replyQueue.reply(refuse(name))
-                            : () -> whenLoaded(() -> login(name, password, then));
-            if (hasLoaded || users().canConfirm(data, name)) {
-                check(data, name, password, () -> replyQueue.reply(enter(name, then)), otherwise);
-            } else {
-                otherwise.run();
+        replyQueue.whenAlone(() ->
+                await(barrier::hasReadDisk, DISK_PATIENCE, () -> begin(name, password, then)));
+    }
+
+    private void begin(Bytes name, Bytes password, Supplier<Answer> then) {
+        Runnable judgeLater = () -> whenCurrent(() -> judge(name, password, then));
+        var data = data();
+        if (!barrier.isBehind() || !users().canConfirm(data, name)) {
+            judgeLater.run();
+            return;
+        }
+        await(
+                check(data, name, password),
+                isRight -> {
+                    if (isRight) {
+                        login.provisionallyAs(name);
+                        replyQueue.reply(then.get());
+                        checkAgain(++logins, password);
+                    } else {
+                        judgeLater.run();
+                    }
+                });
+    }
+
+    private void judge(Bytes name, Bytes password, Supplier<Answer> then) {
+        await(
+                check(data(), name, password),
+                isRight -> {
+                    if (isRight) {
+                        logins++;
+                        login.as(name);
+                    }
+                    replyQueue.reply(isRight ? then.get() : refuse(name));
+                });
+    }
+
+    private CompletableFuture<Boolean> check(UserData data, Bytes name, Bytes password) {
+        var isRight = new CompletableFuture<Boolean>();
+        users().login(data, name, password, client.clientInfo().remoteHost(), isRight::complete);
+        return isRight;
+    }
+
+    /// Confirms or ends a provisional login as soon as possible. A later change of the password
+    /// then leaves the connection open, like any other.
+    private void checkAgain(int number, Bytes password) {
+        if (!isPending(number)) {
+            return;
+        }
+        if (!client.door().replica().hasLoaded()) {
+            var _ = client.later(LOOK_AGAIN, () -> checkAgain(number, password));
+            return;
+        }
+        var thread = client.connected().thread();
+        var name = login.name();
+        var _ =
+                barrier.pass()
+                        .thenComposeAsync(_ -> check(data(), name, password), thread)
+                        .thenAcceptAsync(
+                                isRight -> {
+                                    if (isPending(number)) {
+                                        conclude(name, isRight);
+                                    }
+                                },
+                                thread);
+    }
+
+    private boolean isPending(int number) {
+        return number == logins && login.isProvisional() && client.connected().channel().isActive();
+    }
+
+    private void conclude(Bytes name, boolean isRight) {
+        if (isRight) {
+            login.as(name);
+        } else {
+            var _ = refuse(name);
+            login.reset();
+            // It must neither keep its subscriptions nor continue as `default` unawares.
+            if (client.connected().listens() || login.hasEntered()) {
+                client.endAfterThis();
+                client.connected().close();
             }
-        });
+        }
+        client.wake();
     }
 
-    private void check(UserData data, Bytes name, Bytes password, Runnable right, Runnable wrong) {
-        var checked = new Awaited<Boolean>();
-        users().login(
-                        data,
-                        name,
-                        password,
-                        client.clientInfo().remoteHost(),
-                        isRight -> {
-                            checked.come = Optional.of(isRight);
-                            client.wake();
-                        });
-        replyQueue.hold(
-                () -> checked.come.isPresent(),
-                () -> (checked.come.orElseThrow() ? right : wrong).run());
-    }
-
-    private void whenLoaded(Runnable again) {
-        var deadline = System.nanoTime() + PATIENCE.toNanos();
-        replyQueue.hold(
-                () -> isWaitOver(deadline),
+    /// Continues when the published users can judge a login.
+    private void whenCurrent(Runnable then) {
+        if (gate.hasJustFrozen()) {
+            client.endWhileClientSends(); // after the wait, its old requests would count as new
+            return;
+        }
+        var replica = client.door().replica();
+        await(
+                replica::hasLoaded,
+                PATIENCE,
                 () -> {
-                    if (client.door().replica().hasLoaded()) {
-                        again.run();
+                    if (replica.hasLoaded()) {
+                        await(barrier.pass(), _ -> then.run());
                     } else {
                         replyQueue.reply(Errors.loading(Users.NOT_LOADED));
                     }
                 });
     }
 
-    /// If not, the connection is woken for another look.
-    private boolean isWaitOver(long deadline) {
-        cancelLook.run();
-        if (client.door().replica().hasLoaded() || System.nanoTime() - deadline >= 0) {
-            return true;
-        }
-        cancelLook = client.later(LOOK_AGAIN, client::wake);
-        return false;
+    private <T> void await(CompletableFuture<T> result, Consumer<T> then) {
+        var _ = result.thenRun(client::wake);
+        replyQueue.hold(result::isDone, () -> then.accept(result.join()));
     }
 
-    private Answer enter(Bytes name, Supplier<Answer> then) {
-        login.as(name);
-        return then.get();
+    /// Continues when a condition holds, or after a time.
+    private void await(BooleanSupplier condition, Duration limit, Runnable then) {
+        var deadline = System.nanoTime() + limit.toNanos();
+        replyQueue.hold(
+                () -> {
+                    cancelLook.run();
+                    if (condition.getAsBoolean() || System.nanoTime() - deadline >= 0) {
+                        return true;
+                    }
+                    cancelLook = client.later(LOOK_AGAIN, client::wake);
+                    return false;
+                },
+                then);
     }
 
     private Answer refuse(Bytes name) {
@@ -178,26 +260,16 @@ public final class Authentication {
     }
 
     private void setUser(Request request, Bytes name, View view) {
-        var prepared = new Awaited<Users.Rules>();
+        var prepared = new CompletableFuture<Users.Rules>();
         try {
-            users().prepare(
-                            view,
-                            name,
-                            request.from(3),
-                            rules -> {
-                                prepared.come = Optional.of(rules);
-                                client.wake();
-                            });
+            users().prepare(view, name, request.from(3), prepared::complete);
         } catch (WrongRule wrong) {
             replyQueue.reply(Answer.error(wrong.why()));
             return;
         }
-        replyQueue.hold(
-                () -> prepared.come.isPresent(),
-                () ->
-                        updates.update(
-                                change(request, name, prepared.come.orElseThrow())
-                                        .holding(request.weight())));
+        await(
+                prepared,
+                rules -> updates.update(change(request, name, rules).holding(request.weight())));
     }
 
     private Intent change(Request request, Bytes name, Users.Rules rules) {

@@ -140,7 +140,7 @@ final class CommandCall extends WriterCall {
 
     @Override
     public CopyNeed copyNeed(Writing writing) {
-        return copyNeed(route.command(), request, writing);
+        return route.command().copyNeed(request, writing);
     }
 
     @Override

@@ -133,6 +133,10 @@ public final class CommandDispatcher {
             gate.await(route, () -> check(route, request));
             return;
         }
+        if (admission.awaitsLogin(command)) {
+            replyQueue.hold(() -> !admission.awaitsLogin(command), () -> check(route, request));
+            return;
+        }
         var rejected = admission.rejection(command, request);
         if (rejected.isPresent()) {
             door.commandStats().rejected(command);

@@ -105,8 +105,8 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         subscriptions =
                 new ClientSubscriptions(door.subscriptions(), this::hear, clientInfo, limits);
         objectWatch = new ObjectWatch(client, replyQueue, session);
-        authentication = new Authentication(client, replyQueue, updates);
         gate = new ConnectionGate(client, incoming, replyQueue);
+        authentication = new Authentication(client, replyQueue, updates, gate);
         var admission = new RequestChecks(client, gate, session, transaction, this::isSubscriber);
         var reads = new Reads(client, incoming, replyQueue, session, updates, runners);
         dispatcher =

@@ -74,6 +74,7 @@ final class ConnectionGate {
         }
         var mayBeOld = failover.hasJustStalled();
         var epoch = failover.epoch(client.roundBegan());
+        var wasOpen = admitted < 0 && client.login().isOpenToAll();
         var isOver = new AtomicBoolean();
         failover.admit(isAdmitted -> {
             if (isAdmitted) {
@@ -87,12 +88,20 @@ final class ConnectionGate {
                 isOver::get,
                 () -> {
                     admitted = epoch;
+                    if (wasOpen) {
+                        client.login().reset(); // the barrier may have brought the first password
+                    }
                     if (mayBeOld && client.hasEnded()) {
                         client.endAfterThis();
                     } else {
                         begin.run();
                     }
                 });
+    }
+
+    /// Whether the connection may still have requests from the time of a freeze.
+    boolean hasJustFrozen() {
+        return failover.hasJustFrozen(connectedAt);
     }
 
     /// @param since by [System#nanoTime]

@@ -387,7 +387,7 @@ final class Multi extends WriterCall {
     @Override
     public CopyNeed copyNeed(Writing writing) {
         return queue.stream()
-                .map(each -> copyNeed(each.command(), each.request(), writing))
+                .map(each -> each.command().copyNeed(each.request(), writing))
                 .max(Comparator.naturalOrder())
                 .orElse(CopyNeed.NEVER);
     }

@@ -11,7 +11,9 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.doors.redis.strong.LocalAttempt;
 import io.minidote.execution.InteractiveTransaction;
+import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Intent;
+import io.minidote.replica.WithCopyNeed;
 import io.minidote.shard.Slots;
 import io.minidote.state.TakenBack;
 import java.util.List;
@@ -32,6 +34,7 @@ final class OpenTransaction {
 
     private String over = "";
     private long bytes;
+    private CopyNeed copyNeed = CopyNeed.IF_CHANGED;
     private int slot = Slots.NONE;
     private Optional<Request> first = Optional.empty();
 
@@ -96,6 +99,9 @@ final class OpenTransaction {
     /// The changes of a single command cannot be undone. So a command that fails after its first
     /// change ends the transaction.
     private Answer change(InteractiveTransaction here, Command command, Request request) {
+        if (command.copyNeed(request, here) == CopyNeed.ALWAYS) {
+            copyNeed = CopyNeed.ALWAYS;
+        }
         var attempt = LocalAttempt.interactive(here, command, request);
         var answer = attempt.answer(command.changing().orElseThrow(), request);
         if (attempt.outcome(answer) instanceof Intent.Outcome.Refused(var why)) {
@@ -120,7 +126,7 @@ final class OpenTransaction {
 
     /// All changes, as one intent.
     Intent intent() {
-        var intent = sketch.orElseThrow().intent(Answer.OK);
+        var intent = new WithCopyNeed(sketch.orElseThrow().intent(Answer.OK), copyNeed);
         return intent.instead(writing -> {
             try {
                 changes.requireCopy();

@@ -19,6 +19,7 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.script.Scripts;
+import io.minidote.doors.users.LoginBarrier;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
@@ -98,6 +99,7 @@ final class RequestChecks {
         var isFree =
                 !isSubscriber.getAsBoolean()
                         && login.hasEntered()
+                        && !login.isProvisional()
                         && door.replica().serving() instanceof ReplicaAccess.Serving.Yes
                         && door.replica().view().move().takesReads()
                         && !door.replica().isReadOnly()
@@ -107,6 +109,20 @@ final class RequestChecks {
                         && !door.runningScript().isBusy();
         cleared = isFree ? login.now() : Optional.empty();
         isChecked = true;
+    }
+
+    /// Whether a request has to wait for the second check of a provisional login. While that is not
+    /// imminent, requests about the node itself run.
+    boolean awaitsLogin(Command command) {
+        return login.isProvisional()
+                && door.replica().hasLoaded()
+                && (usesData(command)
+                        || command.has(Trait.FOR_KNOWN_USERS)
+                        || !new LoginBarrier(door.replica()).isBehind());
+    }
+
+    private static boolean usesData(Command command) {
+        return command.waitsForData() && !(command.action() instanceof Action.Talk);
     }
 
     /// The error for a request that may not begin.
@@ -154,9 +170,13 @@ final class RequestChecks {
                 && !command.manner().flags().contains("allow_busy")) {
             return Optional.of(Scripts.BUSY);
         }
-        return door.replica().serving() instanceof ReplicaAccess.Serving.NotYet(var progress)
-                        && command.waitsForData()
-                ? Optional.of(Errors.loading(progress))
+        if (door.replica().serving() instanceof ReplicaAccess.Serving.NotYet(var progress)
+                && command.waitsForData()) {
+            return Optional.of(Errors.loading(progress));
+        }
+        // The start may have ended since the login was examined.
+        return !login.isCertain() && usesData(command)
+                ? Optional.of(Errors.loading(Users.NOT_LOADED))
                 : RequestSlots.redirection(command, request);
     }
 
@@ -166,7 +186,10 @@ final class RequestChecks {
         if (!login.hasEntered() && !command.manner().flags().contains("no_auth")) {
             return Optional.of(Errors.NO_AUTH);
         }
-        if (!login.isCertain() && command.has(Trait.FOR_KNOWN_USERS)) {
+        if (!login.isCertain()
+                && (command.has(Trait.FOR_KNOWN_USERS)
+                        || (command.has(Trait.FOR_STORED_USERS)
+                                && !new LoginBarrier(door.replica()).hasReadDisk()))) {
             return Optional.of(Errors.loading(Users.NOT_LOADED));
         }
         var data = UserData.of(door.replica().view());
@@ -205,7 +228,9 @@ final class RequestChecks {
         if (command.has(Trait.RUNS_TRANSACTION)) {
             return transaction.hasQueued(this::changesData);
         }
-        return writes(command) && !command.has(Trait.ONLY_READS, session.readContext(), request);
+        return writes(command)
+                && !command.has(Trait.STORES_SCRIPTS)
+                && !command.has(Trait.ONLY_READS, session.readContext(), request);
     }
 
     /// Whether CLIENT PAUSE holds a request back. If so, the connection is woken at its end.

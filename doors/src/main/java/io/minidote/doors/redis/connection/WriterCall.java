@@ -3,15 +3,11 @@ package io.minidote.doors.redis.connection;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.access.MoveRefusals;
 import io.minidote.doors.redis.client.Client;
-import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
-import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.strong.Forwardable;
 import io.minidote.doors.users.User;
-import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Writing;
@@ -45,16 +41,6 @@ abstract class WriterCall implements Intent, Intent.Facts, Forwardable {
 
     boolean mayBlock() {
         return false;
-    }
-
-    /// A write command or script needs copies even if it has changed nothing.
-    static CopyNeed copyNeed(Command command, Request request, Writing writing) {
-        if (command.has(Trait.ONLY_READS, ReadContext.of(writing), request)) {
-            return CopyNeed.NEVER;
-        }
-        return command.runsScripts() || command.manner().flags().contains("write")
-                ? CopyNeed.ALWAYS
-                : CopyNeed.IF_CHANGED;
     }
 
     /// The slot of its keys.

@@ -99,7 +99,8 @@ public final class ServerCommands {
                             Manner.ADMINISTERS,
                             "Stops the server, like SIGTERM: it finishes requests and writes a "
                                     + "snapshot.",
-                            ConnectionStep.waiting(BlockingRequests::shutDown)),
+                            ConnectionStep.waiting(BlockingRequests::shutDown),
+                            Trait.FOR_STORED_USERS),
                     SERVER.talk(
                             "role",
                             "Returns master, because each replica accepts writes, and the number of "

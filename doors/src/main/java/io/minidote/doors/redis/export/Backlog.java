@@ -5,10 +5,12 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.Changes;
 import io.minidote.doors.redis.types.RedisTypes;
 import io.minidote.move.MoveIntent;
+import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Intent;
 import io.minidote.replica.KeyChange;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
+import io.minidote.replica.WithCopyNeed;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import java.io.IOException;
@@ -96,7 +98,9 @@ final class Backlog implements AutoCloseable {
             replica.update(
                     VectorClock.EMPTY,
                     deadline,
-                    new MoveIntent(_ -> new Intent.Outcome.Done(Answer.OK)),
+                    new MoveIntent(
+                            new WithCopyNeed(
+                                    _ -> new Intent.Outcome.Done(Answer.OK), CopyNeed.NEVER)),
                     response ->
                             replies.add(response instanceof Response.Updated ? take() : response));
             replica.flush();

@@ -13,8 +13,10 @@ import io.minidote.doors.redis.move.Replies.Failed;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.script.FunctionLibraries;
 import io.minidote.move.MoveStep;
+import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ReplicaAccess;
+import io.minidote.replica.WithCopyNeed;
 import io.minidote.shard.Slots;
 import io.minidote.state.Location;
 import io.minidote.state.Move;
@@ -100,7 +102,12 @@ final class Mover {
 
     /// @param millis the maximum wait for the confirmations of all members
     private Answer state(long millis) throws InterruptedException {
-        var self = (ReplicaId) replies.update(it -> new Intent.Outcome.Done(it.next().replica()));
+        var self =
+                (ReplicaId)
+                        replies.update(
+                                new WithCopyNeed(
+                                        it -> new Intent.Outcome.Done(it.next().replica()),
+                                        CopyNeed.NEVER));
         var end = System.nanoTime() + 1_000_000 * Math.min(millis, LONGEST_WAIT.toMillis());
         var view = replica.view();
         while (!missing(view).isEmpty() && System.nanoTime() - end < 0) {

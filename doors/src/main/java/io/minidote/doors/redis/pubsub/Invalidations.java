@@ -7,10 +7,12 @@ import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Intent;
 import io.minidote.replica.KeyChange;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
+import io.minidote.replica.WithCopyNeed;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
@@ -213,7 +215,7 @@ public final class Invalidations {
             replica.update(
                     VectorClock.EMPTY,
                     Instant.now().plus(PATIENCE),
-                    _ -> new Intent.Outcome.Done(Answer.OK),
+                    new WithCopyNeed(_ -> new Intent.Outcome.Done(Answer.OK), CopyNeed.NEVER),
                     response -> {
                         confirmed.set(response instanceof Response.Updated);
                         asking.set(false);

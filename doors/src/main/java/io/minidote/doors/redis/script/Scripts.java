@@ -106,7 +106,7 @@ public final class Scripts {
                             "Loads a script at all replicas, and returns its SHA1.",
                             "a replica that has not received the script yet answers NOSCRIPT",
                             Scripts::load,
-                            Trait.ONLY_READS),
+                            Trait.STORES_SCRIPTS),
                     showing(
                             "script|exists sha1 [sha1 …]",
                             "Tells which scripts can be run by their SHA1.",
@@ -123,7 +123,7 @@ public final class Scripts {
                             "Forgets all scripts at this replica; others keep those that they ran lately.",
                             "a script that is loaded at the same time stays",
                             Scripts::flush,
-                            Trait.ONLY_READS),
+                            Trait.STORES_SCRIPTS),
                     kill("script|kill", "Stops the script that runs; nothing of it happens."));
 
     private Scripts() {}

@@ -43,6 +43,7 @@ public enum Placement {
         }
         return command.has(Trait.NEEDS_NO_ORDER, context, request)
                         || command.has(Trait.ONLY_READS, context, request)
+                        || command.has(Trait.STORES_SCRIPTS)
                 ? LOCAL
                 : LEADER;
     }

@@ -1,5 +1,6 @@
 package io.minidote.sim.checker;
 
+import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.CopyRule;
@@ -10,7 +11,7 @@ import java.util.TreeMap;
 
 /// An acknowledged update has reached the disks of `write.copies` nodes at `write.sites` sites.
 ///
-/// Looked at: the replies to updates with a mark or a request id, against the syncs of all disks.
+/// Looked at: the replies to updates even if they change nothing, against the syncs of all disks.
 final class P16Copies extends Checker {
     /// Of the running replicas.
     private final Map<ReplicaId, CopyRule> rules = new HashMap<>(); // never iterated
@@ -38,11 +39,24 @@ final class P16Copies extends Checker {
                     clock.forEach((origin, counter) -> synced(at, origin, counter));
             case Event.Persisted(var at, var frame) ->
                     synced(at, frame.first().replica(), frame.last());
-            case Event.Answered(var at, var request, Response.Updated(var clock, _), _)
-                    when !request.marks().isEmpty() || request.id().isPresent() ->
+
+            case Event.Answered(var at, var request, Response.Updated(var clock, var result), _)
+                    when !request.marks().isEmpty()
+                            || request.id().isPresent()
+                            || needsCopies(request.kind(), result) ->
                     acknowledged(at, clock);
             default -> {}
         }
+    }
+
+    /// Patterns of strong keys and reissues are administration. A consumer may cancel its wait. A
+    /// read of the newest strong writes is asked as an update, and has an empty result.
+    private static boolean needsCopies(Event.Kind kind, Object result) {
+        return switch (kind) {
+            case STRONG, AGAIN -> false;
+            case TAKE -> !result.equals(Pile.NOTHING);
+            default -> !result.equals(Bytes.EMPTY);
+        };
     }
 
     private void synced(ReplicaId at, ReplicaId origin, long counter) {
