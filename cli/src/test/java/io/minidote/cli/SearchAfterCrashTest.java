@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
@@ -21,7 +22,7 @@ class SearchAfterCrashTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /// The clean stop commits the first tags. The killed node has indexed later ones without a
-    /// commit.
+    /// commit. Its next start also turns the vector instructions on.
     @Test
     void theFirstAnswerAfterAKillHasAllAcknowledgedWrites(@TempDir Path folder) throws Exception {
         var ports = FreePorts.find(2);
@@ -41,6 +42,13 @@ class SearchAfterCrashTest {
             try (var client = cluster.node(0).connect(PATIENCE)) {
                 tag(client, 600, "new");
                 assertThat(count(client, "new")).isEqualTo(600);
+                assertThat(status(client)).doesNotContain("vector instructions");
+                client.call(
+                                "FT.CREATE v SCHEMA v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2"
+                                        .split(" "))
+                        .orFail();
+                client.call("FT.SEARCH", "v", "*").orFail();
+                assertThat(status(client)).contains("vector instructions are off");
                 client.call("DEL", "k1", "k1000").orFail();
                 cluster.node(0).kill();
             }
@@ -48,8 +56,14 @@ class SearchAfterCrashTest {
             try (var client = cluster.node(0).connect(PATIENCE)) {
                 assertThat(count(client, "old")).isEqualTo(399);
                 assertThat(count(client, "new")).isEqualTo(599);
+                assertThat(status(client).contains("vector instructions are off"))
+                        .isNotEqualTo(OS.LINUX.isCurrentOs());
             }
         }
+    }
+
+    private static String status(RespConnection client) throws IOException {
+        return client.call("MINIDOTE.ADMIN", "status", "--json").text();
     }
 
     private static void tag(RespConnection client, int keys, String tag) throws IOException {

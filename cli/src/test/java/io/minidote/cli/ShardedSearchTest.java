@@ -8,9 +8,11 @@ import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -90,6 +92,52 @@ class ShardedSearchTest {
             assertThat(call(first, "FT.SEARCH j * LIMIT 0 0")).isEqualTo("[9]");
             assertThat(call(first, "FT.DROPINDEX j DD")).isEqualTo("OK");
             assertThat(call(first, "FT.SEARCH i *")).isEqualTo("[0]");
+        }
+    }
+
+    /// The rows of one shard alone exceed the memory for results.
+    @Test
+    void shardsSendPartialGroupsAndStreamTheirRows() throws IOException {
+        try (var shards = ShardsInTest.serving(folder, 2, 1, Map.of("search.memory", "4 MiB"));
+                var first = shards.connect(0, 0);
+                var second = shards.connect(1, 0)) {
+            var fill =
+                    "for i = ARGV[1] + 1, ARGV[1] + 8000 do redis.call('HSET', KEYS[1] .. i, 'n', i, 't', i % 2) end";
+            first.call("EVAL", fill, "1", "{k2}", "0");
+            second.call("EVAL", fill, "1", "{k1}", "8000");
+            call(first, "FT.CREATE i SCHEMA t TAG n NUMERIC");
+            ShardsInTest.eventually(
+                    () -> assertThat(call(first, "FT.SEARCH i * LIMIT 0 0")).isEqualTo("[16000]"));
+
+            var groups =
+                    "FT.AGGREGATE i * FILTER @n>2 GROUPBY 1 @t REDUCE COUNT 0 AS c REDUCE AVG 1 n AS a REDUCE MIN 1 n AS l REDUCE MAX 1 n AS m REDUCE STDDEV 1 n AS s REDUCE COUNT_DISTINCT 1 t AS d LIMIT 0 1";
+            assertThat(call(first, "CONFIG SET search.timeout 1")).isEqualTo("OK");
+            assertThat(call(first, groups)).isEqualTo("Timeout limit was reached");
+            assertThat(call(first, "CONFIG SET search.timeout 1min")).isEqualTo("OK");
+            assertThat(call(second, "CONFIG SET search-timeout 0")).isEqualTo("OK");
+            assertThat(call(first, "FT.CONFIG GET TIMEOUT")).isEqualTo("[[TIMEOUT 60000]]");
+            assertThat(call(first, groups))
+                    .isEqualTo("[2 [t 0 c 7999 a 8002 l 4 m 16000 s 4618.51346936 d 1]]");
+            assertThat(
+                            call(
+                                    first,
+                                    "FT.AGGREGATE i @n:[8000·8001] GROUPBY 0 REDUCE TOLIST 1 n AS l"))
+                    .isEqualTo("[1 [l [8001 8000]]]");
+
+            var export = "FT.AGGREGATE i * LOAD 1 n WITHCURSOR COUNT 300";
+            call(first, "FT.CURSOR DEL i " + text(first.call(export.split(" ")).many().getLast()));
+            ShardsInTest.eventually(
+                    () -> assertThat(call(second, "FT.INFO i")).contains("global_total 0"));
+            var rows = new ArrayList<String>();
+            var request = export;
+            for (var reads = 0; reads < 54; reads++) {
+                var reply = first.call(request.split(" ")).many();
+                reply.getFirst().many().stream().skip(1).forEach(row -> rows.add(text(row)));
+                request = "FT.CURSOR READ i " + text(reply.getLast());
+                call(second, "DEL {k1}" + (9_000 + reads));
+            }
+            assertThat(request).endsWith(" 0");
+            assertThat(Set.copyOf(rows)).hasSize(16_000).hasSameSizeAs(rows);
         }
     }
 

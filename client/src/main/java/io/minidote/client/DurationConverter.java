@@ -1,6 +1,6 @@
 package io.minidote.client;
 
-import io.minidote.node.DurationText;
+import io.minidote.base.DurationText;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;

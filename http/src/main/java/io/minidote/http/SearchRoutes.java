@@ -17,7 +17,7 @@ import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.schema.Source;
 import io.minidote.search.schema.Value;
-import io.minidote.search.service.Census;
+import io.minidote.search.service.IndexCounts;
 import io.minidote.search.service.IndexEdit;
 import io.minidote.search.service.Lookup;
 import io.minidote.search.service.ReplicaFailure;
@@ -164,14 +164,14 @@ record SearchRoutes(HttpBackend backend, ReplicaRequests replica) {
                 Lookup.Kind.INFO,
                 List.of(),
                 (_, page) -> {
-                    var census = Census.of(page);
+                    var totals = IndexCounts.of(page);
                     return describe(
                                     service.indexes()
                                             .status(name(call))
                                             .orElseThrow(() -> Indexes.unknown(name(call))))
-                            .put("documents", census.counts().documents())
-                            .put("failures", census.counts().failures())
-                            .put("progress", census.progress());
+                            .put("documents", totals.counts().documents())
+                            .put("failures", totals.counts().failures())
+                            .put("progress", totals.progress());
                 });
     }
 

@@ -2,6 +2,7 @@ package io.minidote.node;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.base.DurationText;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;

@@ -87,6 +87,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     private volatile boolean getsShardReports;
     private volatile BooleanSupplier refusesRedisWrites = () -> false;
     private volatile Supplier<Map<String, Instant>> doorCertificateEnds = Map::of;
+    volatile Supplier<Optional<String>> searchAdvice = Optional::empty;
 
     /// A node that has not read its data yet: see [#start].
     public Node() {}
@@ -181,6 +182,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// The guard of `memory.total`, to which a server reports its process.
     public MemoryGuard memoryGuard() {
         return started().memory;
+    }
+
+    /// @param advice a sentence about the search for the status, if there is one
+    public void reportSearch(Supplier<Optional<String>> advice) {
+        searchAdvice = advice;
     }
 
     /// Whether the data has been read.

@@ -57,6 +57,7 @@ final class Reports {
                 runtime.cuttable.map(here -> here.cuts()).orElseGet(TreeSet::new),
                 loop.capacities().reports(),
                 runtime.reissuer.progress(),
+                node.searchAdvice.get(),
                 runtime.storage.folder().isPresent()
                         ? unprotected(runtime.configuration)
                         : List.of()); // in memory there are no ports

@@ -11,12 +11,12 @@ interface SearchSettings {
                     SettingType.amount(4 * SettingType.MIB),
                     new Amount.Share(10),
                     "maximum memory for indexing and for the results of searches, "
-                            + "in bytes or as a share like `memory.max`");
+                            + "in bytes or as a share like `memory.max`. Merges of vector graphs take as much again, if it is free");
 
     Setting<Duration> SEARCH_TIMEOUT =
             new Setting<>(
                     "search.timeout",
                     SettingType.duration(Duration.ofMillis(1)),
                     Duration.ofMillis(500),
-                    "maximum processor time of a search without the option TIMEOUT");
+                    "maximum processor time of a search without the option TIMEOUT; CONFIG SET changes it until the node stops");
 }

@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.base.DurationText;
 import io.minidote.clock.ReplicaId;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;

@@ -1,6 +1,7 @@
 package io.minidote.node;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.DurationText;
 import io.minidote.node.Administration.Answer;
 import io.minidote.node.report.ReportJson;
 import io.minidote.replica.CallId;

@@ -12,7 +12,7 @@ import io.minidote.search.query.Page;
 import io.minidote.search.query.Row;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.schema.Value;
-import io.minidote.search.service.Census;
+import io.minidote.search.service.IndexCounts;
 import io.minidote.search.service.IndexEdit;
 import io.minidote.search.service.Lookup;
 import io.minidote.search.service.ReplicaFailure;
@@ -94,12 +94,12 @@ public final class Search {
                 lookup,
                 VectorClock.EMPTY,
                 (view, page) -> {
-                    var census = Census.of(page);
+                    var totals = IndexCounts.of(page);
                     return new Description(
                             texts(view.definition(lookup.index()).words()),
-                            census.counts().documents(),
-                            census.counts().failures(),
-                            census.progress());
+                            totals.counts().documents(),
+                            totals.counts().failures(),
+                            totals.progress());
                 });
     }
 

@@ -25,7 +25,17 @@ class SearchConversationsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"queries", "json", "vectors", "aggregations", "indexes", "rights"})
+    @ValueSource(
+            strings = {
+                "queries",
+                "text",
+                "ranking",
+                "json",
+                "vectors",
+                "aggregations",
+                "indexes",
+                "rights"
+            })
     void repliesAreTheSameFromOverlayAndFiles(String name) throws IOException {
         var lines = new ArrayList<>(lines(name));
         follow(lines);

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -88,6 +89,9 @@ public record Serve(Optional<Path> file, Map<String, String> flags, boolean stop
     /// Returns when the node has ended.
     public void run(Map<String, String> environment, PrintWriter out) throws IOException {
         var configuration = configuration(Path.of(""), environment);
+        if (file.filter(path -> !Files.isRegularFile(path)).isEmpty()) { // a pipe is read only once
+            VectorInstructions.enableFor(configuration.get(Setting.DATA_DIR));
+        }
         // The logging reads these properties when the first logger is created.
         System.setProperty("log.level", configuration.text(Setting.LOG_LEVEL));
         System.setProperty("log.format", configuration.text(Setting.LOG_FORMAT));

@@ -48,6 +48,7 @@ public final class Server implements AutoCloseable {
     /// The settings that CONFIG SET can change while the server runs.
     private static final List<Setting<?>> TUNED =
             List.of(
+                    Setting.SEARCH_TIMEOUT,
                     Setting.NOTIFY_KEYSPACE_EVENTS,
                     Setting.SENTINEL_MASTERS,
                     Setting.SLOWLOG_LOG_SLOWER_THAN,
@@ -161,6 +162,8 @@ public final class Server implements AutoCloseable {
     private static void startSearch(Node node, RedisDoor door, ShardLogin login) {
         var search = SearchService.of(node);
         door.throttle(search.indexes()::isOverloaded, search.indexes()::isOverloaded);
+        search.takeTimeoutFrom(door::searchTimeout);
+        node.reportSearch(() -> VectorInstructions.advice(search));
         var shards = new ShardSearches(login);
         search.reachShardsBy(shards);
         var _ = node.ended().whenComplete((_, _) -> shards.close());

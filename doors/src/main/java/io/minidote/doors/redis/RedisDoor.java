@@ -168,6 +168,11 @@ public final class RedisDoor implements AutoCloseable {
         tunable.set().accept(context, value);
     }
 
+    /// The present value of `search.timeout`; zero for no limit.
+    public Duration searchTimeout() {
+        return context.searchTimeout();
+    }
+
     /// See [Throttle].
     public void throttle(BooleanSupplier isActive, BiPredicate<Bytes, Bytes> delays) {
         context.throttle(new Throttle(isActive, delays));

@@ -73,6 +73,7 @@ public record StatusReport(
         SortedSet<String> cuts,
         Map<String, Capacity> capacities,
         List<ReissueProgress> aside,
+        Optional<String> searchAdvice,
         List<String> unprotected) {
 
     /// @param log bytes of the log's files
@@ -334,6 +335,7 @@ public record StatusReport(
         values.put("certificates", certificates.values());
         values.put("refusals", refusals());
         values.put("unprotected", unprotected);
+        searchAdvice.ifPresent(advice -> values.put("search_advice", advice));
         if (!shards.isEmpty()) {
             values.put("shards", shards.stream().map(ShardStatus::values).toList());
         }

@@ -160,6 +160,7 @@ public final class StatusText {
         replica.clocks().trouble().ifPresent(trouble -> facts.put("clocks", trouble));
         facts.putAll(report.faults().facts());
         report.certificates().line().ifPresent(line -> facts.put("tls", line));
+        report.searchAdvice().ifPresent(advice -> facts.put("search", advice));
         if (!report.unprotected().isEmpty()) {
             facts.put("ports", "UNPROTECTED: " + String.join("; ", report.unprotected()));
         }

@@ -2,11 +2,10 @@ package io.minidote.search.aggregate;
 
 import io.minidote.base.Bytes;
 import io.minidote.search.query.BestRows;
-import io.minidote.search.query.Effort;
-import io.minidote.search.query.Page;
 import io.minidote.search.query.Projection;
 import io.minidote.search.query.QueryOptions;
 import io.minidote.search.query.Row;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.query.Selection;
 import io.minidote.search.schema.Arguments;
 import io.minidote.search.schema.Column;
@@ -24,9 +23,7 @@ import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,11 +32,13 @@ public final class Aggregation {
 
     public static final Duration LONGEST_IDLE = Duration.ofMinutes(5);
 
-    private static final Bytes SCORE = Bytes.of("__score");
     private static final int MOST_STEPS = 256;
 
     /// The number of rows that SORTBY keeps without MAX and LIMIT, as in Redis.
     private static final int USUALLY_SORTED = 10;
+
+    /// Up to this LIMIT, a cursor keeps its rows, so that pages are in the order of their keys.
+    private static final int LARGEST_PAGE = 10_000;
 
     /// SORTBY and LIMIT. Between two GROUPBY they are one step, at the place of the first.
     private static final class Arrangement {
@@ -47,15 +46,24 @@ public final class Aggregation {
         int offset;
         int count = -1;
 
-        Stage before(Stage next, Effort effort) {
+        /// Whether its rows arrive in any order.
+        boolean ordersByKey;
+
+        Stage before(Stage next, Pipeline pipeline) {
             var end =
                     count >= 0
                             ? (long) offset + count
                             : descends.isEmpty() ? Long.MAX_VALUE : USUALLY_SORTED;
             var window = new Stage.Window(offset, end, next);
-            return descends.isEmpty()
-                    ? window
-                    : new Stage.Sorting(new BestRows(this::compare, end, effort), window);
+            if (descends.isEmpty() && (!ordersByKey || pipeline.isStreamed)) {
+                return window;
+            }
+            return new Stage.Sorting(
+                    new BestRows(
+                            descends.isEmpty() ? Row.BY_DISTANCE : this::compare,
+                            end,
+                            pipeline.budget),
+                    window);
         }
 
         private int compare(Row one, Row other) {
@@ -82,7 +90,7 @@ public final class Aggregation {
     /// Each resolves the names of a step. They run when the query and its parameters are known.
     private final List<Runnable> unresolved = new ArrayList<>();
 
-    private final List<BiFunction<Stage, Effort, Stage>> steps = new ArrayList<>();
+    private final List<BiFunction<Stage, Pipeline, Stage>> steps = new ArrayList<>();
     private final SequencedMap<Bytes, Column> loaded = new LinkedHashMap<>();
 
     /// The properties after the steps that are resolved so far.
@@ -90,6 +98,8 @@ public final class Aggregation {
 
     private @Nullable Arrangement arrangement;
     private boolean isGrouped;
+    private boolean groupsFirst;
+    private boolean isDivisible;
     private boolean loadsAll;
     private boolean addsScores;
     private long orderedRows = -1;
@@ -97,7 +107,7 @@ public final class Aggregation {
     private Duration cursorIdle = LONGEST_IDLE;
 
     /// @throws SearchException if the words are wrong
-    public Aggregation(Definition definition, List<Bytes> words) {
+    public Aggregation(Definition definition, List<Bytes> words, SearchBudget budget) {
         this.definition = definition;
         options = new QueryOptions(definition);
         var in = new Arguments(words);
@@ -106,14 +116,16 @@ public final class Aggregation {
             read(in);
             requireFew(unresolved.size(), "steps");
         }
-        selection = Selection.parse(query, options);
+        selection = Selection.parse(query, options, budget);
         for (var distance : selection.distances()) {
             var name = Objects.requireNonNull(distance.name());
             load(Column.of(definition, name, name));
         }
         if (addsScores) {
-            properties.add(SCORE);
+            properties.add(Pipeline.SCORE);
         }
+        var _ = arrangement(); // orders the results by key unless a step orders them
+
         unresolved.forEach(Runnable::run);
     }
 
@@ -183,7 +195,10 @@ public final class Aggregation {
         if (name != null) {
             properties.add(name);
         }
-        steps.add((next, effort) -> new Stage.Evaluation(expression, name, next, effort));
+        steps.add((next, pipeline) ->
+                name == null
+                        ? new Stage.Filter(expression, next, pipeline)
+                        : new Stage.Evaluation(expression, name, next, pipeline.budget));
     }
 
     private Arrangement arrangement() {
@@ -194,10 +209,11 @@ public final class Aggregation {
                 added.descends
                         .keySet()
                         .forEach(name -> use(name, "Property `%s` not loaded nor in schema"));
+                added.ordersByKey = orderedRows < 0 && !steps.isEmpty();
                 needsOrder(
-                        !added.descends.isEmpty()
+                        !added.descends.isEmpty() || added.ordersByKey
                                 ? 0
-                                : steps.isEmpty() && added.count >= 0
+                                : added.count >= 0
                                         ? Math.max(1, (long) added.offset + added.count)
                                         : Long.MAX_VALUE);
                 steps.add(added::before);
@@ -249,11 +265,18 @@ public final class Aggregation {
             keys.forEach(name -> use(name, "No such property `%s`"));
             read.forEach(
                     name -> use(name, "Property is not present in document or pipeline: `%s`"));
+            if (orderedRows < 0) {
+                groupsFirst = true;
+                isDivisible =
+                        reducers.values().stream()
+                                .map(Supplier::get)
+                                .allMatch(Reducer::isDivisible);
+            }
             needsOrder(0);
             isGrouped = true;
             properties.clear();
             properties.addAll(names);
-            steps.add((next, effort) -> new Stage.Grouping(keys, reducers, next, effort));
+            steps.add((next, pipeline) -> new Grouping(keys, reducers, next, pipeline.budget));
         });
     }
 
@@ -298,20 +321,30 @@ public final class Aggregation {
                         : Column.sorted(attribute));
     }
 
-    /// @param matches passes the matching rows on, and returns the number of all matches
-    public Page run(ToLongFunction<Consumer<Row>> matches, Effort effort) {
-        Stage stage = new Stage.Output(List.copyOf(properties), new ArrayList<>(), effort);
-        for (var step : steps.reversed()) {
-            stage = step.apply(stage, effort);
-        }
-        var first = stage;
-        return first.finish(
-                matches.applyAsLong(row -> {
-                    if (addsScores) {
-                        row.fields().put(SCORE, Value.of(row.score()));
-                    }
-                    first.add(row);
-                }));
+    /// @param isStreamed only if it [can stream][#canStream]
+    public Pipeline start(boolean isStreamed, SearchBudget budget) {
+        return new Pipeline(steps, List.copyOf(properties), addsScores, isStreamed, budget);
+    }
+
+    /// Whether its cursor can compute each row when the client reads it.
+    public boolean canStream() {
+        var last = Objects.requireNonNull(arrangement);
+        return cursorCount > 0
+                && !isGrouped
+                && selection.nearest() == null
+                && last.descends.isEmpty()
+                && (last.count < 0 || last.count > LARGEST_PAGE);
+    }
+
+    /// Whether only APPLY and FILTER precede its first GROUPBY. No step then keeps the row of a
+    /// match, or needs its key.
+    public boolean groupsFirst() {
+        return groupsFirst;
+    }
+
+    /// Whether each shard can group its own matches.
+    public boolean isDivisible() {
+        return isDivisible && selection.nearest() == null;
     }
 
     public Selection selection() {
@@ -329,7 +362,7 @@ public final class Aggregation {
     /// The number of first matches that it needs, in the order of their keys. 0 if it needs all, in
     /// any order.
     public long orderedRows() {
-        return orderedRows < 0 ? Long.MAX_VALUE : orderedRows;
+        return orderedRows;
     }
 
     /// The number of rows in each reply; 0 without a cursor.

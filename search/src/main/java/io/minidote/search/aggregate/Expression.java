@@ -1,8 +1,8 @@
 package io.minidote.search.aggregate;
 
 import io.minidote.base.Bytes;
-import io.minidote.search.query.Effort;
 import io.minidote.search.query.Row;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.schema.Value;
 
@@ -11,11 +11,11 @@ import io.minidote.search.schema.Value;
 interface Expression {
 
     /// @throws SearchException if a value is missing or has the wrong type
-    Value on(Row row, Effort effort);
+    Value on(Row row, SearchBudget budget);
 
     record Property(Bytes name) implements Expression {
         @Override
-        public Value on(Row row, Effort effort) {
+        public Value on(Row row, SearchBudget budget) {
             var value = row.fields().get(name);
             if (value == null) {
                 throw SearchException.invalid(

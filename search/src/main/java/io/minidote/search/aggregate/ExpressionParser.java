@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /// Parses an expression by the precedence of its operators.
 final class ExpressionParser {
 
-    private static final int DEEPEST = 64;
+    private static final int DEEPEST = 256;
     private static final int MOST_OPERANDS = 4_096;
     private static final Pattern NUMBER =
             Pattern.compile("(?:\\d++\\.?\\d*+|\\.\\d++)(?:[eE][+-]?\\d++)?");
@@ -68,22 +68,22 @@ final class ExpressionParser {
         }
         return rest.isEmpty()
                 ? first
-                : (row, effort) -> {
-                    var value = first.on(row, effort);
+                : (row, budget) -> {
+                    var value = first.on(row, budget);
                     for (var each : rest) {
-                        effort.step();
+                        budget.step();
                         value =
                                 switch (each.operator) {
                                     case "||" ->
                                             Value.of(
                                                     value.isTrue()
-                                                            || each.right.on(row, effort).isTrue());
+                                                            || each.right.on(row, budget).isTrue());
                                     case "&&" ->
                                             Value.of(
                                                     value.isTrue()
-                                                            && each.right.on(row, effort).isTrue());
+                                                            && each.right.on(row, budget).isTrue());
                                     default ->
-                                            apply(each.operator, value, each.right.on(row, effort));
+                                            apply(each.operator, value, each.right.on(row, budget));
                                 };
                     }
                     return value;
@@ -140,8 +140,8 @@ final class ExpressionParser {
             return base;
         }
         var exponent = nested(this::power);
-        return (row, effort) ->
-                Value.of(Math.pow(number(base.on(row, effort)), number(exponent.on(row, effort))));
+        return (row, budget) ->
+                Value.of(Math.pow(number(base.on(row, budget)), number(exponent.on(row, budget))));
     }
 
     private Expression nested(Supplier<Expression> inner) {
@@ -164,12 +164,12 @@ final class ExpressionParser {
         }
         if (take("!")) {
             var inner = nested(() -> level(COMPARISONS));
-            return (row, effort) -> Value.of(!inner.on(row, effort).isTrue());
+            return (row, budget) -> Value.of(!inner.on(row, budget).isTrue());
         }
         if (take("-") || take("+")) {
             var sign = text.charAt(at - 1) == '-' ? -1 : 1;
             var inner = nested(this::operand);
-            return (row, effort) -> Value.of(sign * number(inner.on(row, effort)));
+            return (row, budget) -> Value.of(sign * number(inner.on(row, budget)));
         }
         if (take("@")) {
             var name = Bytes.of(word());

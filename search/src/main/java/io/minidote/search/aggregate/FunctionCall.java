@@ -2,7 +2,7 @@ package io.minidote.search.aggregate;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import io.minidote.search.query.Effort;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.GeoPoint;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.schema.Value;
@@ -47,10 +47,10 @@ record FunctionCall(String name, List<Expression> arguments) {
             }
             case "case" -> {
                 takes(3, 3);
-                yield (row, effort) ->
+                yield (row, budget) ->
                         arguments
-                                .get(arguments.getFirst().on(row, effort).isTrue() ? 1 : 2)
-                                .on(row, effort);
+                                .get(arguments.getFirst().on(row, budget).isTrue() ? 1 : 2)
+                                .on(row, budget);
             }
             case "abs" -> math(Math::abs);
             case "ceil" -> math(Math::ceil);
@@ -75,11 +75,11 @@ record FunctionCall(String name, List<Expression> arguments) {
                                     Value.of(text(values.get(0)).startsWith(text(values.get(1)))));
             case "contains" -> {
                 takes(2, 2);
-                yield (row, effort) ->
+                yield (row, budget) ->
                         occurrences(
-                                text(arguments.get(0).on(row, effort)),
-                                text(arguments.get(1).on(row, effort)),
-                                effort);
+                                text(arguments.get(0).on(row, budget)),
+                                text(arguments.get(1).on(row, budget)),
+                                budget);
             }
             case "substr" -> of(3, 3, this::substring);
             case "format" -> of(1, Integer.MAX_VALUE, this::format);
@@ -129,16 +129,16 @@ record FunctionCall(String name, List<Expression> arguments) {
 
     private Expression of(int least, int most, Function<List<Value>, Value> function) {
         takes(least, most);
-        return (row, effort) -> {
+        return (row, budget) -> {
             var values = new ArrayList<Value>(arguments.size());
             var held = 0L;
             for (var argument : arguments) {
-                values.add(argument.on(row, effort));
+                values.add(argument.on(row, budget));
                 held += values.getLast().weight();
-                effort.hold(values.getLast().weight());
+                budget.hold(values.getLast().weight());
             }
-            effort.check();
-            effort.hold(-held);
+            budget.check();
+            budget.hold(-held);
             return function.apply(values);
         };
     }
@@ -183,10 +183,10 @@ record FunctionCall(String name, List<Expression> arguments) {
         return index < values.size() ? text(values.get(index)).text() : usual;
     }
 
-    private static Value occurrences(Bytes text, Bytes part, Effort effort) {
+    private static Value occurrences(Bytes text, Bytes part, SearchBudget budget) {
         var count = 0;
         for (var at = 0; at + part.length() <= text.length(); at++) {
-            effort.step();
+            budget.step();
             count += text.compare(at, at + part.length(), part) == 0 ? 1 : 0;
         }
         return Value.of(count);

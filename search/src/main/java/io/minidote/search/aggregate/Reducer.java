@@ -1,9 +1,9 @@
 package io.minidote.search.aggregate;
 
 import io.minidote.base.Bytes;
-import io.minidote.search.query.Effort;
 import io.minidote.search.query.Projection;
 import io.minidote.search.query.Row;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Arguments;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.schema.Value;
@@ -22,9 +22,25 @@ import org.jspecify.annotations.Nullable;
 /// Computes one value from the rows of a group.
 interface Reducer {
 
-    void add(Row row, Effort effort);
+    void add(Row row, SearchBudget budget);
 
     Value result();
+
+    /// A reducer whose rows may be divided between shards.
+    interface Divisible extends Reducer {
+
+        /// The state after some rows.
+        List<Value> state();
+
+        /// Adds the state of another reducer of this kind.
+        void merge(List<Value> state, SearchBudget budget);
+    }
+
+    /// The others depend on all values, or on their order.
+    static boolean isDivisible(Reducer reducer) {
+        return reducer instanceof Divisible
+                && !(reducer instanceof Distinct distinct && distinct.lists);
+    }
 
     /// @param properties gets each property that the reducer reads
     /// @return makes the reducer of each group
@@ -79,16 +95,24 @@ interface Reducer {
     }
 
     private static void forEachNumber(Row row, Bytes source, DoubleConsumer action) {
-        for (var value : row.fields().getOrDefault(source, Value.nil()).values()) {
-            value.number().ifPresent(action);
+        var whole = row.fields().get(source);
+        if (whole instanceof Value.Real(var number)) {
+            action.accept(number);
+        } else if (whole != null) {
+            whole.values().forEach(value -> value.number().ifPresent(action));
         }
     }
 
-    final class Count implements Reducer {
+    final class Count implements Divisible, DoubleConsumer {
         private long count;
 
         @Override
-        public void add(Row row, Effort effort) {
+        public void add(Row row, SearchBudget budget) {
+            count++;
+        }
+
+        @Override
+        public void accept(double ignored) {
             count++;
         }
 
@@ -96,54 +120,104 @@ interface Reducer {
         public Value result() {
             return Value.of((double) count);
         }
+
+        @Override
+        public List<Value> state() {
+            return List.of(result());
+        }
+
+        @Override
+        public void merge(List<Value> state, SearchBudget budget) {
+            count += (long) ExpressionParser.number(state.getFirst());
+        }
     }
 
-    final class Moments implements Reducer {
-        private final Bytes source;
+    final class Moments implements Divisible, DoubleConsumer {
+        final Bytes source;
         private final String name;
-        private final DoubleSummaryStatistics numbers = new DoubleSummaryStatistics();
+        private final boolean needsSquares;
 
-        /// The sum of the squared differences from the mean, by Welford's method.
+        /// Only its sum is used, which compensates for rounding.
+        private final DoubleSummaryStatistics sum = new DoubleSummaryStatistics();
+
+        private double count;
+        private double least = Double.POSITIVE_INFINITY;
+        private double most = Double.NEGATIVE_INFINITY;
+
+        /// The sum of the squared differences from the mean, by Chan's method.
         private double squares;
 
         Moments(Bytes source, String name) {
             this.source = source;
             this.name = name;
+            needsSquares = name.equals("STDDEV");
         }
 
         @Override
-        public void add(Row row, Effort effort) {
-            forEachNumber(
-                    row,
-                    source,
-                    number -> {
-                        var before = number - numbers.getAverage();
-                        numbers.accept(number);
-                        squares += before * (number - numbers.getAverage());
-                    });
+        public void add(Row row, SearchBudget budget) {
+            forEachNumber(row, source, this);
+        }
+
+        @Override
+        public void accept(double number) {
+            include(1, number, number, number);
+        }
+
+        private void include(double numbers, double total, double min, double max) {
+            if (needsSquares && count > 0 && numbers > 0) {
+                var difference = total / numbers - sum.getSum() / count;
+                squares += difference * difference * count * numbers / (count + numbers);
+            }
+            count += numbers;
+            sum.accept(total);
+            least = Math.min(least, min);
+            most = Math.max(most, max);
         }
 
         @Override
         public Value result() {
-            var count = numbers.getCount();
             return Value.of(
                     switch (name) {
-                        case "SUM" -> count == 0 ? Double.NaN : numbers.getSum();
-                        case "AVG" -> numbers.getSum() / count;
-                        case "MIN" -> numbers.getMin();
-                        case "MAX" -> numbers.getMax();
-                        default -> count < 2 ? 0 : Math.sqrt(Math.max(0, squares) / (count - 1));
+                        case "SUM" -> count == 0 ? Double.NaN : sum.getSum();
+                        case "AVG" -> sum.getSum() / count;
+                        case "MIN" -> least;
+                        case "MAX" -> most;
+                        default -> count < 2 ? 0 : Math.sqrt(squares / (count - 1));
                     });
+        }
+
+        @Override
+        public List<Value> state() {
+            return DoubleStream.of(count, sum.getSum(), least, most, squares)
+                    .mapToObj(Value::of)
+                    .toList();
+        }
+
+        @Override
+        public void merge(List<Value> state, SearchBudget budget) {
+            var other = state.stream().mapToDouble(ExpressionParser::number).toArray();
+            include(other[0], other[1], other[2], other[3]);
+            squares += other[4];
         }
     }
 
-    record Distinct(Bytes source, boolean lists, Set<Value> seen) implements Reducer {
+    record Distinct(Bytes source, boolean lists, Set<Value> seen) implements Divisible {
         @Override
-        public void add(Row row, Effort effort) {
+        public void add(Row row, SearchBudget budget) {
             var whole = row.fields().getOrDefault(source, Value.nil());
-            for (var value : lists ? whole.values() : List.of(whole)) {
+            merge(lists ? whole.values() : List.of(whole), budget);
+        }
+
+        @Override
+        public List<Value> state() {
+            return List.copyOf(seen);
+        }
+
+        @Override
+        public void merge(List<Value> state, SearchBudget budget) {
+            for (var value : state) {
                 if (!value.equals(Value.nil()) && seen.add(value)) {
-                    effort.hold(48 + value.weight());
+                    budget.hold(48 + value.weight());
                 }
             }
         }
@@ -156,12 +230,12 @@ interface Reducer {
 
     record Quantile(Bytes source, double share, DoubleStream.Builder numbers) implements Reducer {
         @Override
-        public void add(Row row, Effort effort) {
+        public void add(Row row, SearchBudget budget) {
             forEachNumber(
                     row,
                     source,
                     number -> {
-                        effort.hold(3 * Double.BYTES);
+                        budget.hold(3 * Double.BYTES);
                         numbers.add(number);
                     });
         }
@@ -180,7 +254,8 @@ interface Reducer {
         private final Bytes source;
         private final @Nullable Bytes by;
         private final boolean descends;
-        private @Nullable Row first;
+        private @Nullable Value first;
+        private @Nullable Value rank;
 
         First(Bytes source, @Nullable Bytes by, boolean descends) {
             this.source = source;
@@ -189,19 +264,23 @@ interface Reducer {
         }
 
         @Override
-        public void add(Row row, Effort effort) {
-            if (first == null
-                    || by != null
-                            && Value.compare(row.fields().get(by), first.fields().get(by), descends)
-                                    < 0) {
-                effort.hold(row.weight() - (first == null ? 0 : first.weight()));
-                first = row;
+        public void add(Row row, SearchBudget budget) {
+            var order = by == null ? null : row.fields().get(by);
+            if (first == null || Value.compare(order, rank, descends) < 0) {
+                var before = weight();
+                first = row.fields().getOrDefault(source, Value.nil());
+                rank = order;
+                budget.hold(weight() - before);
             }
+        }
+
+        private long weight() {
+            return (first == null ? 0 : first.weight()) + (rank == null ? 0 : rank.weight());
         }
 
         @Override
         public Value result() {
-            return first == null ? Value.nil() : first.fields().getOrDefault(source, Value.nil());
+            return first == null ? Value.nil() : first;
         }
     }
 
@@ -217,17 +296,17 @@ interface Reducer {
         }
 
         @Override
-        public void add(Row row, Effort effort) {
+        public void add(Row row, SearchBudget budget) {
             var value = row.fields().get(source);
             if (value == null) {
                 return;
             }
             var place = ThreadLocalRandom.current().nextLong(++seen);
             if (chosen.size() < size) {
-                effort.hold(value.weight());
+                budget.hold(value.weight());
                 chosen.add(value);
             } else if (place < size) {
-                effort.hold(value.weight() - chosen.set((int) place, value).weight());
+                budget.hold(value.weight() - chosen.set((int) place, value).weight());
             }
         }
 

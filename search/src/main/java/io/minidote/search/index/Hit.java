@@ -54,6 +54,14 @@ final class Hit {
         return this;
     }
 
+    LeafReader reader() {
+        return reader;
+    }
+
+    int document() {
+        return document;
+    }
+
     double score() {
         return score;
     }

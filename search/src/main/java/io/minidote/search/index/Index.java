@@ -1,7 +1,7 @@
 package io.minidote.search.index;
 
 import io.minidote.base.Bytes;
-import io.minidote.search.query.Effort;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Definition;
 import io.minidote.state.StoredIndex;
 import io.minidote.state.View;
@@ -53,6 +53,7 @@ final class Index {
     volatile int documents;
     volatile int failures;
     volatile boolean isMerging;
+    volatile long withoutGraph;
 
     /// Set by a search that could not read the files.
     volatile boolean isDamaged;
@@ -113,7 +114,7 @@ final class Index {
                         expired,
                         false,
                         leaf,
-                        new Effort(new AtomicLong()),
+                        new SearchBudget(new AtomicLong()),
                         (document, _) -> change(Layout.bytes(values.key(document)), room));
             }
             nextExpiry = now + 1;
@@ -197,6 +198,7 @@ final class Index {
                 bytes,
                 changes.size(),
                 isMerging,
+                withoutGraph,
                 searches.sum(),
                 trouble);
     }

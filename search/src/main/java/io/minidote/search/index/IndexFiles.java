@@ -13,6 +13,7 @@ import org.apache.lucene.index.ConcurrentMergeScheduler;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexWriter;
 import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.index.MergePolicy;
 import org.apache.lucene.index.MergeScheduler;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.store.ByteBuffersDirectory;
@@ -53,7 +54,7 @@ final class IndexFiles {
     private final long seed;
     private long loadBegan;
 
-    private IndexFiles(Definition definition, Optional<Path> folder, long cache)
+    private IndexFiles(Definition definition, Optional<Path> folder, long cache, GraphMemory graphs)
             throws IOException {
         this.definition = definition;
         this.folder = folder;
@@ -62,7 +63,7 @@ final class IndexFiles {
                         ? new ByteBuffersDirectory()
                         : new NRTCachingDirectory(
                                 new MMapDirectory(folder.get()), cache / MIB / 2, cache / MIB);
-        merges = new Merges(definition);
+        merges = new Merges(definition, graphs);
         try {
             seed =
                     DirectoryReader.indexExists(directory)
@@ -72,9 +73,10 @@ final class IndexFiles {
                     new IndexWriter(
                             directory,
                             new IndexWriterConfig(null)
-                                    .setCodec(new VectorCodec(definition))
+                                    .setCodec(new VectorCodec(definition, graphs))
+                                    .setMaxBufferedDocs(merges.largestFlush())
                                     .setMergePolicy(merges)
-                                    .setMergeScheduler(scheduler())
+                                    .setMergeScheduler(scheduler(graphs))
                                     .setMaxFullFlushMergeWaitMillis(0)
                                     .setCommitOnClose(false));
             writer.setLiveCommitData(
@@ -86,10 +88,11 @@ final class IndexFiles {
     }
 
     /// @param cache the memory for small new files
-    static IndexFiles open(Definition definition, Optional<Path> folder, long cache)
+    static IndexFiles open(
+            Definition definition, Optional<Path> folder, long cache, GraphMemory graphs)
             throws IOException {
         try {
-            return new IndexFiles(definition, folder, cache);
+            return new IndexFiles(definition, folder, cache, graphs);
         } catch (IOException | RuntimeException unusable) {
             if (folder.isEmpty() || unusable instanceof LockObtainFailedException) {
                 throw unusable;
@@ -97,7 +100,7 @@ final class IndexFiles {
             LOG.warn(
                     "the search index in {} is built again: {}", folder.get(), unusable.toString());
             delete(folder.get());
-            return new IndexFiles(definition, folder, cache);
+            return new IndexFiles(definition, folder, cache, graphs);
         }
     }
 
@@ -109,9 +112,19 @@ final class IndexFiles {
         return log;
     }
 
-    private static MergeScheduler scheduler() {
+    private static MergeScheduler scheduler(GraphMemory graphs) {
         var scheduler =
                 new ConcurrentMergeScheduler() {
+                    @Override
+                    protected void doMerge(MergeSource source, MergePolicy.OneMerge merge)
+                            throws IOException {
+                        try {
+                            super.doMerge(source, merge);
+                        } finally {
+                            graphs.release();
+                        }
+                    }
+
                     @Override
                     protected void handleMergeException(Throwable failure) {
                         LOG.warn("a merge of search index files failed: {}", failure.toString());
@@ -190,11 +203,14 @@ final class IndexFiles {
                 : DirectoryReader.openIfChanged(earlier, writer);
     }
 
+    /// Begins the merges that have waited for a pause or for memory.
     void rest() throws IOException {
-        if (!merges.isIdle) {
-            merges.isIdle = true;
-            writer.maybeMerge();
-        }
+        merges.isIdle = true;
+        writer.maybeMerge();
+    }
+
+    long withoutGraph() {
+        return merges.withoutGraph;
     }
 
     /// Whether a merge runs, or may follow the latest updates.

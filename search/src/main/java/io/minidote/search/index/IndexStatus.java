@@ -10,6 +10,7 @@ import io.minidote.search.schema.Definition;
 /// @param failures the keys that are excluded because of a malformed value
 /// @param backlog the changed keys that the files lack
 /// @param isMerging whether a merge of files runs or is about to, which also builds the graphs
+/// @param withoutGraph the documents whose vectors are scanned, because their graph has no room
 /// @param trouble the reason why indexing has stopped; empty if it has not
 public record IndexStatus(
         Bytes bucket,
@@ -22,5 +23,6 @@ public record IndexStatus(
         long bytes,
         int backlog,
         boolean isMerging,
+        long withoutGraph,
         long searches,
         String trouble) {}

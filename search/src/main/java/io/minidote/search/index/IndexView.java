@@ -1,6 +1,6 @@
 package io.minidote.search.index;
 
-import io.minidote.search.query.Effort;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.SearchException;
 import io.minidote.state.StoredIndex;
@@ -57,20 +57,46 @@ public final class IndexView implements AutoCloseable {
     }
 
     /// Runs a search in an index that it [#has].
-    public <T> T search(StoredIndex name, Visibility user, Effort effort, Reading<T> reading) {
+    public <T> T search(
+            StoredIndex name, Visibility user, SearchBudget budget, Reading<T> reading) {
         var index = index(name);
+        return guarded(
+                name,
+                () -> {
+                    var snapshot =
+                            Objects.requireNonNull(overlays.get(index)).snapshot(view, budget);
+                    var result =
+                            reading.in(
+                                    new Searcher(
+                                            view,
+                                            name.bucket(),
+                                            index.definition,
+                                            snapshot,
+                                            user,
+                                            budget));
+                    index.searches.increment();
+                    return result;
+                });
+    }
+
+    /// Another reference to this view, which is closed separately.
+    public IndexView retained() {
+        return new IndexView(view, catalogue, overlays);
+    }
+
+    @FunctionalInterface
+    public interface FileAccess<T> {
+        T run() throws IOException;
+    }
+
+    /// Has the index built again if its files can't be read.
+    public <T> T guarded(StoredIndex name, FileAccess<T> access) {
         try {
-            var snapshot = Objects.requireNonNull(overlays.get(index)).snapshot(view, effort);
-            var result =
-                    reading.in(
-                            new Searcher(
-                                    view, name.bucket(), index.definition, snapshot, user, effort));
-            index.searches.increment();
-            return result;
+            return access.run();
         } catch (IOException
                 | UncheckedIOException
                 | InternalError damage) { // a mapped file may be cut off
-            index.isDamaged = true;
+            index(name).isDamaged = true;
             throw new SearchException(
                     SearchException.Reason.NOT_READY,
                     "the index is built again, because its files can't be read: " + damage);

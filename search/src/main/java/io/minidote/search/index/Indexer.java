@@ -22,6 +22,10 @@ import org.slf4j.LoggerFactory;
 /// Writes the files of all indexes, on a thread that begins with the first index.
 public final class Indexer implements AutoCloseable {
 
+    /// Ends the folder name of an index with vectors, so that a start knows of it before the data
+    /// is loaded.
+    public static final String WITH_VECTORS = "-vectors";
+
     private static final Logger LOG = LoggerFactory.getLogger(Indexer.class);
     private static final Duration TICK = Duration.ofMillis(25);
     private static final Duration IDLE = Duration.ofMillis(500);
@@ -31,7 +35,7 @@ public final class Indexer implements AutoCloseable {
 
     private final Indexes indexes;
     private final Optional<Path> folder;
-    private final Map<Index, Upkeep> upkeeps = new LinkedHashMap<>();
+    private final Map<Index, IndexMaintenance> maintained = new LinkedHashMap<>();
     private @Nullable Thread thread;
     private volatile boolean isClosed;
 
@@ -59,7 +63,7 @@ public final class Indexer implements AutoCloseable {
             deleteUnusedFolders();
             while (!isClosed) {
                 if (!round()) {
-                    if (upkeeps.isEmpty() && ends()) {
+                    if (maintained.isEmpty() && ends()) {
                         return;
                     }
                     var _ = indexes.work.tryAcquire(IDLE.toMillis(), TimeUnit.MILLISECONDS);
@@ -87,7 +91,7 @@ public final class Indexer implements AutoCloseable {
     }
 
     private void deleteUnusedFolders() {
-        var used = indexes.all().stream().map(Upkeep::folderName).toList();
+        var used = indexes.all().stream().map(IndexMaintenance::folderName).toList();
         if (folder.isPresent() && Files.isDirectory(folder.get())) {
             try (var found = Files.list(folder.get())) {
                 found.filter(each -> !used.contains(each.getFileName().toString()))
@@ -104,20 +108,20 @@ public final class Indexer implements AutoCloseable {
     boolean round() {
         refresh(indexes.nextRound());
         var all = indexes.all();
-        for (var index : List.copyOf(upkeeps.keySet())) {
+        for (var index : List.copyOf(maintained.keySet())) {
             if (!all.contains(index)) {
-                Objects.requireNonNull(upkeeps.remove(index)).close(false);
+                Objects.requireNonNull(maintained.remove(index)).close(false);
             }
         }
         var isBusy = false;
         for (var index : all) {
-            isBusy |= upkeep(index).maintain(indexes.memory / 8 / all.size());
+            isBusy |= maintenance(index).maintain(indexes.memory / 8 / all.size());
         }
         return isBusy;
     }
 
-    private Upkeep upkeep(Index index) {
-        return upkeeps.computeIfAbsent(index, _ -> new Upkeep(indexes, index, folder));
+    private IndexMaintenance maintenance(Index index) {
+        return maintained.computeIfAbsent(index, _ -> new IndexMaintenance(indexes, index, folder));
     }
 
     private void refresh(Indexes.Round round) {
@@ -125,7 +129,7 @@ public final class Indexer implements AutoCloseable {
         serve(round, fresh);
         round.refreshes()
                 .forEach((index, changes) -> {
-                    if (!isClosed && upkeep(index).refresh(round.view(), changes)) {
+                    if (!isClosed && maintenance(index).refresh(round.view(), changes)) {
                         fresh.add(index);
                         serve(round, fresh);
                     }
@@ -145,8 +149,8 @@ public final class Indexer implements AutoCloseable {
     }
 
     void closeFiles() {
-        upkeeps.values().forEach(upkeep -> upkeep.close(true));
-        upkeeps.clear();
+        maintained.values().forEach(maintenance -> maintenance.close(true));
+        maintained.clear();
     }
 
     @Override

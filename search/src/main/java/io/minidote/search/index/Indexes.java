@@ -44,6 +44,7 @@ public final class Indexes {
     final Semaphore work = new Semaphore(0);
 
     final long memory;
+    final GraphMemory graphs;
     private final Supplier<ChangeJournal.Portion> journal;
     private final InstantSource clock;
     private final List<Waiter> waiters = new ArrayList<>();
@@ -55,7 +56,12 @@ public final class Indexes {
     private volatile List<Index> overloaded = List.of();
 
     /// @param memory for changed keys, overlays and buffers
-    public Indexes(Supplier<ChangeJournal.Portion> journal, InstantSource clock, long memory) {
+    public Indexes(
+            Supplier<ChangeJournal.Portion> journal,
+            InstantSource clock,
+            long memory,
+            GraphMemory graphs) {
+        this.graphs = graphs;
         this.journal = journal;
         this.clock = clock;
         this.memory = memory;
@@ -231,6 +237,10 @@ public final class Indexes {
     synchronized List<Index> all() {
         sort();
         return all;
+    }
+
+    public synchronized boolean hasVectors() {
+        return all().stream().anyMatch(index -> index.definition.hasVectors());
     }
 
     public synchronized List<IndexStatus> statuses() {

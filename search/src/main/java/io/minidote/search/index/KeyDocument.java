@@ -4,12 +4,13 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.json.path.Match;
 import io.minidote.json.JsonValue;
+import io.minidote.replica.Writing;
 import io.minidote.search.schema.Attribute;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.GeoPoint;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.schema.Source;
-import io.minidote.search.schema.VectorSpace;
+import io.minidote.search.schema.Value;
 import io.minidote.search.schema.Words;
 import io.minidote.state.View;
 import java.util.ArrayList;
@@ -25,11 +26,10 @@ import org.apache.lucene.document.NumericDocValuesField;
 import org.apache.lucene.document.StringField;
 import org.apache.lucene.document.TextField;
 import org.apache.lucene.index.Term;
-import org.apache.lucene.index.VectorSimilarityFunction;
 import org.apache.lucene.util.BytesRef;
 
 /// Makes the Lucene document of one key. The indexer and the overlay both use it.
-final class KeyDocument {
+public final class KeyDocument {
 
     /// The fingerprint of a key that has no document.
     static final long ABSENT = 0;
@@ -91,8 +91,18 @@ final class KeyDocument {
         return fields;
     }
 
+    /// Whether an index has this key in a transaction.
+    public static boolean isIndexed(
+            Writing writing, Bytes bucket, Bytes key, Definition definition) {
+        return Source.isShown(definition, writing.types(bucket, key))
+                && new KeyDocument(definition, Source.contentIn(writing, bucket, key, definition))
+                        .addAttributes();
+    }
+
     /// One malformed value excludes the whole document, as in Redis.
-    private void addAttributes() {
+    ///
+    /// @return false if it is excluded
+    private boolean addAttributes() {
         try {
             for (var attribute : definition.attributes()) {
                 if (!attribute.has(Attribute.Flag.NOINDEX)
@@ -104,11 +114,13 @@ final class KeyDocument {
                 fields.add(new DoubleDocValuesField(Layout.SCORE, source.score()));
             }
             mark(Layout.INDEXED);
+            return true;
         } catch (SearchException malformed) {
             fields.clear();
             mark(Layout.FAILED);
             fields.add(
                     new BinaryDocValuesField(Layout.ERROR, new BytesRef(malformed.getMessage())));
+            return false;
         }
     }
 
@@ -126,6 +138,10 @@ final class KeyDocument {
             return;
         }
         if (attribute.type() != Attribute.Type.VECTOR) {
+            LeafColumn.write(
+                    attribute,
+                    stored != null ? new Value.Text(stored) : Value.of(matches.getFirst().value()),
+                    fields);
             add(attribute, stored != null ? List.of(stored) : scalars(attribute, matches));
         } else if (stored != null) {
             add(attribute, attribute.space().decode(stored, "The vector's"));
@@ -137,11 +153,7 @@ final class KeyDocument {
     private void add(Attribute attribute, float[] vector) {
         fields.add(
                 new KnnFloatVectorField(
-                        attribute.id(),
-                        vector,
-                        attribute.space().metric() == VectorSpace.Metric.L2
-                                ? VectorSimilarityFunction.EUCLIDEAN
-                                : VectorSimilarityFunction.MAXIMUM_INNER_PRODUCT));
+                        attribute.id(), vector, Closeness.function(attribute.space())));
     }
 
     private void add(Attribute attribute, List<Bytes> values) {

@@ -13,7 +13,7 @@ import org.apache.lucene.util.BytesRef;
 final class Layout {
 
     /// Files of another version are built again.
-    static final String VERSION = "1";
+    static final String VERSION = "2";
 
     static final String KEY = "key";
     static final String FINGERPRINT = "fingerprint";
@@ -47,6 +47,10 @@ final class Layout {
 
     static String sorted(Attribute field) {
         return "sorted " + field.id();
+    }
+
+    static String column(Attribute field) {
+        return "column " + field.id();
     }
 
     static BytesRef term(String text) {

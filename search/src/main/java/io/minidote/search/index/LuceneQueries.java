@@ -1,121 +1,175 @@
 package io.minidote.search.index;
 
 import io.minidote.search.query.Clause;
-import io.minidote.search.query.Effort;
 import io.minidote.search.query.QueryOptions;
+import io.minidote.search.query.SearchBudget;
+import io.minidote.search.query.Selection;
 import io.minidote.search.schema.Attribute;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.GeoPoint;
-import io.minidote.search.schema.SearchException;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.lucene.document.DoubleField;
 import org.apache.lucene.document.LatLonPoint;
 import org.apache.lucene.geo.GeoUtils;
+import org.apache.lucene.index.DocValues;
 import org.apache.lucene.index.Term;
-import org.apache.lucene.search.AutomatonQuery;
 import org.apache.lucene.search.BooleanClause.Occur;
 import org.apache.lucene.search.BooleanQuery;
 import org.apache.lucene.search.BoostQuery;
 import org.apache.lucene.search.ConstantScoreQuery;
-import org.apache.lucene.search.MultiTermQuery;
-import org.apache.lucene.search.PhraseQuery;
+import org.apache.lucene.search.DisjunctionMaxQuery;
 import org.apache.lucene.search.Query;
 import org.apache.lucene.search.TermInSetQuery;
 import org.apache.lucene.search.TermQuery;
 import org.apache.lucene.search.Weight;
-import org.apache.lucene.util.BytesRef;
-import org.apache.lucene.util.automaton.LevenshteinAutomata;
+import org.apache.lucene.util.NumericUtils;
 
-/// Translates clauses for Lucene. Only text and `*` have a score.
+/// Translates clauses for Lucene. Text and `*` have a score. Tags have one if the query weights or
+/// prefers a tag.
 final class LuceneQueries {
 
-    /// Lucene leaves this constant factor of BM25 out, and Redis does not.
-    private static final double BM25_SCALE = 2.2;
-
     private static final double HEAVIEST = 1e15;
-    private static final int MOST_TERMS = 16_384;
-    private static final int BYTES_PER_TERM = 2_048;
 
-    /// The automaton of a longer word takes more time than it saves.
-    private static final int LONGEST_AUTOMATON = 32;
+    /// More alternatives for one field share one scorer.
+    private static final int SHORT_LIST = 16;
+
+    /// The work of Lucene can double with each level that it sees at once. A [MeteredQuery] hides
+    /// the deeper ones.
+    private static final int FREE_LEVELS = 4;
 
     private static final Query INDEXED = new TermQuery(Layout.INDEXED);
 
-    private final Definition definition;
+    private final List<Attribute> textFields;
     private final QueryOptions options;
     private final Snapshot snapshot;
-    private final Effort effort;
-    private int terms;
+    private final SearchBudget budget;
+    private final MeteredQuery.Meter meter;
+    private final TextQueries words;
+    private final boolean ranksTags;
+    private int depth;
 
-    LuceneQueries(Definition definition, QueryOptions options, Snapshot snapshot, Effort effort) {
-        this.definition = definition;
-        this.options = options;
+    private LuceneQueries(
+            Definition definition,
+            Selection selection,
+            Snapshot snapshot,
+            boolean scores,
+            SearchBudget budget) {
         this.snapshot = snapshot;
-        this.effort = effort;
+        this.budget = budget;
+        options = selection.options();
+        textFields =
+                definition.attributes().stream()
+                        .filter(field -> field.type() == Attribute.Type.TEXT)
+                        .toList();
+        meter = new MeteredQuery.Meter(budget);
+        words = new TextQueries(textFields, options, snapshot, scores, meter, budget);
+        ranksTags = scores && weightsTag(selection.clause(), false);
     }
 
-    static SearchException tooManyTerms() {
-        return SearchException.invalid(
-                "The words of a query times their fields are at most %s; name the fields with @",
-                MOST_TERMS);
+    static Weight weigh(
+            Definition definition,
+            Selection selection,
+            Snapshot snapshot,
+            boolean scores,
+            SearchBudget budget)
+            throws IOException {
+        return snapshot.weigh(
+                new LuceneQueries(definition, selection, snapshot, scores, budget)
+                        .of(selection.clause(), 1),
+                scores);
+    }
+
+    private static boolean weightsTag(Clause clause, boolean isWeighted) {
+        return switch (clause) {
+            case Clause.Word word -> isWeighted && isTag(word);
+            case Clause.Weighted(var inner, _) -> weightsTag(inner, true);
+            case Clause.Preferred(var inner) -> weightsTag(inner, true);
+            case Clause.Or(var parts) -> has(parts, part -> weightsTag(part, isWeighted));
+            case Clause.And and -> has(and.parts(), part -> weightsTag(part, isWeighted));
+            default -> false;
+        };
+    }
+
+    /// A stream would take too much stack in a deep query.
+    private static boolean has(List<Clause> parts, Predicate<Clause> test) {
+        for (var part : parts) {
+            if (test.test(part)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isTag(Clause.Word word) {
+        return word.fields().getFirst().type() == Attribute.Type.TAG;
     }
 
     /// @param weight the factor of its score
-    Query of(Clause clause, double weight) throws IOException {
+    private Query of(Clause clause, double weight) throws IOException {
+        depth++;
+        var query = translate(clause, weight);
+        depth--;
+        return depth > 0 && depth % FREE_LEVELS == 0
+                ? new MeteredQuery(query, budget, false, true)
+                : query;
+    }
+
+    private Query translate(Clause clause, double weight) throws IOException {
         return switch (clause) {
-            case Clause.All() -> constant(INDEXED, weight);
+            case Clause.All() -> constant(meter.postings(INDEXED, 1), weight);
             case Clause.And and -> all(and, weight);
-            case Clause.Or(var parts) -> {
-                var any = new BooleanQuery.Builder();
-                for (var part : parts) {
-                    any.add(of(part, weight), Occur.SHOULD);
-                }
-                yield any.build();
-            }
+            case Clause.Or or -> any(or, weight);
+            case Clause.Split(var parts, var whole) ->
+                    new DisjunctionMaxQuery(List.of(all(parts, weight), of(whole, weight)), 0);
             case Clause.Not _, Clause.Preferred _ -> all(new Clause.And(List.of(clause)), weight);
             case Clause.Weighted(var inner, var factor) ->
                     of(inner, Math.min(HEAVIEST, weight * factor));
-            case Clause.Word word -> inAny(word.fields(), weight, field -> word(field, word));
-            case Clause.Fuzzy fuzzy -> inAny(fuzzy.fields(), weight, field -> fuzzy(field, fuzzy));
-            case Clause.Phrase(var fields, var words) ->
-                    inAny(
-                            fields,
-                            weight,
-                            field -> {
-                                words.forEach(_ -> count());
-                                return new PhraseQuery(
-                                        field.id(),
-                                        words.stream().map(Layout::term).toArray(BytesRef[]::new));
-                            });
+            case Clause.Word word ->
+                    isTag(word)
+                            ? constant(tag(word), ranksTags ? weight : 0)
+                            : words.word(word, weight);
+            case Clause.Fuzzy fuzzy -> words.fuzzy(fuzzy, weight);
+            case Clause.Phrase phrase -> words.phrase(phrase, weight);
             case Clause.Range(var field, var least, var most) ->
-                    constant(DoubleField.newRangeQuery(field.id(), least, most), 0);
+                    constant(meter.set(DoubleField.newRangeQuery(field.id(), least, most)), 0);
             case Clause.Circle(var field, var centre, var metres) ->
                     constant(
-                            LatLonPoint.newDistanceQuery(
-                                    field.id(),
-                                    centre.latitude(),
-                                    centre.longitude(),
-                                    metres * GeoUtils.EARTH_MEAN_RADIUS_METERS / GeoPoint.EARTH),
+                            meter.set(
+                                    LatLonPoint.newDistanceQuery(
+                                            field.id(),
+                                            centre.latitude(),
+                                            centre.longitude(),
+                                            metres
+                                                    * GeoUtils.EARTH_MEAN_RADIUS_METERS
+                                                    / GeoPoint.EARTH)),
                             0);
-            case Clause.Missing(var field) -> constant(new TermQuery(Layout.missing(field)), 0);
+            case Clause.Missing(var field) ->
+                    constant(meter.postings(new TermQuery(Layout.missing(field)), 1), 0);
             case Clause.Keys(var keys) ->
                     new BooleanQuery.Builder()
                             .add(INDEXED, Occur.FILTER)
                             .add(
-                                    new TermInSetQuery(
-                                            Layout.KEY, keys.stream().map(Layout::term).toList()),
+                                    meter.set(
+                                            new TermInSetQuery(
+                                                    Layout.KEY,
+                                                    keys.stream().map(Layout::term).toList())),
                                     Occur.FILTER)
                             .build();
             case Clause.Within(var distance, var radius) ->
                     new VerifiedQuery(
-                            INDEXED,
+                            meter.postings(INDEXED, 1),
                             leaf -> {
                                 var values = new LeafValues(leaf.reader());
                                 return document -> {
-                                    effort.step();
+                                    budget.step();
                                     return values.distance(distance, document) <= (float) radius;
                                 };
                             });
@@ -145,7 +199,7 @@ final class LuceneQueries {
             }
         }
         if (!isRestricted) {
-            all.add(INDEXED, Occur.FILTER);
+            all.add(meter.postings(INDEXED, 1), Occur.FILTER);
         }
         var slop = and.slop() >= 0 ? and.slop() : options.slop();
         var inOrder = and.inOrder() || options.inOrder();
@@ -158,15 +212,12 @@ final class LuceneQueries {
     private Query near(List<Query> texts, int slop, boolean inOrder) throws IOException {
         var parts = new ArrayList<Weight>();
         for (var text : texts) {
-            effort.check();
+            budget.check();
             parts.add(snapshot.weigh(text, false));
         }
-        var fields =
-                definition.attributes().stream()
-                        .filter(field -> field.type() == Attribute.Type.TEXT)
-                        .toList();
-        var proximity = new Proximity(parts, fields, slop, inOrder, effort);
-        return new VerifiedQuery(INDEXED, leaf -> document -> proximity.holds(leaf, document));
+        var proximity = new Proximity(parts, textFields, slop, inOrder, budget);
+        return new VerifiedQuery(
+                meter.postings(INDEXED, 1), leaf -> document -> proximity.holds(leaf, document));
     }
 
     /// Whether each of its matches has positions in a text.
@@ -174,94 +225,98 @@ final class LuceneQueries {
         return switch (clause) {
             case Clause.Word(var fields, var text, _) ->
                     !text.isEmpty() && fields.getFirst().type() == Attribute.Type.TEXT;
-            case Clause.Fuzzy _, Clause.Phrase _ -> true;
+            case Clause.Fuzzy _, Clause.Phrase _, Clause.Split _ -> true;
             case Clause.Weighted(var inner, _) -> isText(inner);
-            case Clause.Or(var parts) -> parts.stream().allMatch(LuceneQueries::isText);
-            case Clause.And and -> and.parts().stream().anyMatch(LuceneQueries::isText);
+            case Clause.Or(var parts) -> !has(parts, part -> !isText(part));
+            case Clause.And and -> has(and.parts(), LuceneQueries::isText);
             default -> false;
         };
     }
 
-    private void count() {
-        effort.check();
-        effort.hold(BYTES_PER_TERM);
-        if (++terms > MOST_TERMS) {
-            throw tooManyTerms();
+    private Query tag(Clause.Word tag) {
+        var field = tag.fields().getFirst();
+        if (tag.text().isEmpty()) {
+            return meter.postings(new TermQuery(Layout.empty(field)), 1);
         }
+        var selector = TermScan.selector(tag, budget);
+        return selector == null
+                ? meter.postings(new TermQuery(new Term(field.id(), Layout.term(tag.text()))), 1)
+                : meter.set(new TermScan(field, selector, Set.of()));
     }
 
-    private Query inAny(List<Attribute> fields, double weight, Function<Attribute, Query> queries) {
+    private Query any(Clause.Or or, double weight) throws IOException {
         var any = new BooleanQuery.Builder();
-        for (var field : fields) {
-            count();
-            var query = queries.apply(field);
-            any.add(
-                    field.type() == Attribute.Type.TAG
-                            ? constant(query, 0)
-                            : new BoostQuery(
-                                    query,
-                                    (float)
-                                            Math.abs(
-                                                    weight
-                                                            * field.weight()
-                                                            * (query instanceof MultiTermQuery
-                                                                    ? 1
-                                                                    : BM25_SCALE))),
-                    Occur.SHOULD);
+        var lists = new LinkedHashMap<String, List<Clause>>();
+        for (var open = new ArrayDeque<>(or.parts()); !open.isEmpty(); budget.step()) {
+            switch (open.remove()) {
+                case Clause.Or(var parts) -> open.addAll(parts);
+                case Clause.Range range ->
+                        lists.computeIfAbsent(range.field().id(), _ -> new ArrayList<>())
+                                .add(range);
+                case Clause.Word tag
+                        when isTag(tag)
+                                && tag.shape() == Clause.Shape.EXACT
+                                && !tag.text().isEmpty() ->
+                        lists.computeIfAbsent(tag.fields().getFirst().id(), _ -> new ArrayList<>())
+                                .add(tag);
+                case Clause other -> any.add(of(other, weight), Occur.SHOULD);
+            }
+        }
+        for (var list : lists.entrySet()) {
+            var parts = list.getValue();
+            if (parts.size() <= SHORT_LIST) {
+                for (var part : parts) {
+                    any.add(of(part, weight), Occur.SHOULD);
+                }
+            } else if (parts.getFirst() instanceof Clause.Range) {
+                any.add(ranges(list.getKey(), parts), Occur.SHOULD);
+            } else {
+                var tags =
+                        parts.stream().map(tag -> Layout.term(((Clause.Word) tag).text())).toList();
+                any.add(
+                        constant(
+                                meter.set(new TermInSetQuery(list.getKey(), tags)),
+                                ranksTags ? weight : 0),
+                        Occur.SHOULD);
+            }
         }
         return any.build();
     }
 
-    private Query word(Attribute field, Clause.Word word) {
-        var text = word.text();
-        if (text.isEmpty()) {
-            return new TermQuery(Layout.empty(field));
+    /// Takes the documents between the outermost bounds, and looks their numbers up in the ranges.
+    private Query ranges(String field, List<Clause> parts) {
+        var sorted =
+                parts.stream()
+                        .map(Clause.Range.class::cast)
+                        .sorted(Comparator.comparingDouble(Clause.Range::least))
+                        .toList();
+        var begins = sorted.stream().mapToDouble(Clause.Range::least).toArray();
+        // The greatest number in this range or an earlier one.
+        var reaches = sorted.stream().mapToDouble(Clause.Range::most).toArray();
+        for (var i = 1; i < reaches.length; i++) {
+            reaches[i] = Math.max(reaches[i - 1], reaches[i]);
         }
-        return switch (word.shape()) {
-            case EXACT -> term(field, Layout.term(text));
-            case STEMMED ->
-                    options.isVerbatim() || field.has(Attribute.Flag.NOSTEM)
-                            ? term(field, Layout.term(text))
-                            : stemmed(field, text);
-            case PREFIX -> new TermScan(field, text, _ -> true, effort);
-            case SUFFIX -> new TermScan(field, "", term -> term.endsWith(text), effort);
-            case INFIX -> new TermScan(field, "", term -> term.contains(text), effort);
-            case WILDCARD ->
-                    new TermScan(
-                            field,
-                            text.split("[*?\\\\]", 2)[0],
-                            TermScan.wildcard(text, effort),
-                            effort);
-        };
-    }
-
-    /// A word that is its own stem is indexed only once. Another word scores twice where it stands
-    /// exactly, as in Redis.
-    private Query stemmed(Attribute field, String text) {
-        var stem = new Stemmer(options.language()).stem(text);
-        var forms =
-                new BooleanQuery.Builder()
-                        .add(term(field, Layout.term(text)), Occur.SHOULD)
-                        .add(term(field, Layout.stem(stem)), Occur.SHOULD);
-        return (stem.equals(text) ? forms : forms.add(term(field, Layout.term(stem)), Occur.SHOULD))
-                .build();
-    }
-
-    private static Query term(Attribute field, BytesRef term) {
-        return new TermQuery(new Term(field.id(), term));
-    }
-
-    private Query fuzzy(Attribute field, Clause.Fuzzy fuzzy) {
-        if (fuzzy.edits() > LevenshteinAutomata.MAXIMUM_SUPPORTED_DISTANCE
-                || fuzzy.text().length() > LONGEST_AUTOMATON) {
-            return new TermScan(
-                    field, "", TermScan.near(fuzzy.text(), fuzzy.edits(), effort), effort);
-        }
-        var query =
-                new AutomatonQuery(
-                        new Term(field.id(), fuzzy.text()),
-                        new LevenshteinAutomata(fuzzy.text(), false).toAutomaton(fuzzy.edits()));
-        effort.hold(query.ramBytesUsed());
-        return query;
+        return new VerifiedQuery(
+                meter.set(DoubleField.newRangeQuery(field, begins[0], reaches[reaches.length - 1])),
+                leaf -> {
+                    var numbers = DocValues.getSortedNumeric(leaf.reader(), field);
+                    return document -> {
+                        budget.step();
+                        for (var left =
+                                        numbers.advanceExact(document)
+                                                ? numbers.docValueCount()
+                                                : 0;
+                                left > 0;
+                                left--) {
+                            var number = NumericUtils.sortableLongToDouble(numbers.nextValue());
+                            var found = Arrays.binarySearch(begins, number);
+                            var last = found >= 0 ? found : -found - 2;
+                            if (last >= 0 && number <= reaches[last]) {
+                                return true;
+                            }
+                        }
+                        return false;
+                    };
+                });
     }
 }

@@ -1,7 +1,7 @@
 package io.minidote.search.index;
 
 import io.minidote.base.Bytes;
-import io.minidote.search.query.Effort;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.Source;
 import io.minidote.state.View;
@@ -88,7 +88,7 @@ final class Overlay {
     }
 
     /// @param view has no other changes than those of this overlay
-    Snapshot snapshot(View view, Effort effort) throws IOException {
+    Snapshot snapshot(View view, SearchBudget budget) throws IOException {
         var known = snapshot;
         if (known != null && known.holdsIn(view)) {
             return known.value;
@@ -101,7 +101,7 @@ final class Overlay {
         for (var change : changes) {
             var each = change.correction;
             if (each == null || each.value.files != files || !each.holdsIn(view)) {
-                effort.check();
+                budget.check();
                 each = correct(change.key, view, lookup);
                 change.correction = each;
             }

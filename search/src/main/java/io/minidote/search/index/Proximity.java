@@ -1,6 +1,6 @@
 package io.minidote.search.index;
 
-import io.minidote.search.query.Effort;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Attribute;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,12 +16,16 @@ import org.apache.lucene.search.Weight;
 ///
 /// @param slop the greatest number of other words between the first and the last part
 record Proximity(
-        List<Weight> parts, List<Attribute> fields, int slop, boolean inOrder, Effort effort) {
+        List<Weight> parts,
+        List<Attribute> fields,
+        int slop,
+        boolean inOrder,
+        SearchBudget budget) {
 
     boolean holds(LeafReaderContext leaf, int document) throws IOException {
         var found = new ArrayList<Matches>();
         for (var part : parts) {
-            effort.check();
+            budget.check();
             var matches = part.matches(leaf, document);
             if (matches == null) {
                 return false;
@@ -46,7 +50,7 @@ record Proximity(
             positions.add(each);
         }
         while (!inOrder || order(positions)) {
-            effort.step();
+            budget.step();
             var first =
                     Collections.min(
                             positions, Comparator.comparingInt(MatchesIterator::startPosition));

@@ -2,12 +2,13 @@ package io.minidote.search.index;
 
 import io.minidote.base.Bytes;
 import io.minidote.search.aggregate.Aggregation;
+import io.minidote.search.aggregate.Pipeline;
 import io.minidote.search.query.BestRows;
 import io.minidote.search.query.Clause;
-import io.minidote.search.query.Effort;
 import io.minidote.search.query.Page;
 import io.minidote.search.query.Projection;
 import io.minidote.search.query.Row;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.query.SearchRequest;
 import io.minidote.search.query.Selection;
 import io.minidote.search.schema.Attribute;
@@ -18,7 +19,10 @@ import io.minidote.search.schema.Value;
 import io.minidote.state.View;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -43,6 +47,9 @@ public final class Searcher {
     /// keys. So small results are equal at all replicas, down to lists and rounded sums.
     private static final int ORDERED_BATCH = 4_096;
 
+    /// The documents that a stream examines at once.
+    private static final int STREAMED_WINDOW = 128;
+
     /// @param failedKey one of the failures that the user may read; empty if there is none
     /// @param error the reason of that failure
     public record Counts(long documents, long failures, Bytes failedKey, Bytes error) {}
@@ -53,7 +60,7 @@ public final class Searcher {
     private final Snapshot snapshot;
     private final Visibility user;
     private final boolean seesAll;
-    private final Effort effort;
+    private final SearchBudget budget;
 
     Searcher(
             View view,
@@ -61,13 +68,13 @@ public final class Searcher {
             Definition definition,
             Snapshot snapshot,
             Visibility user,
-            Effort effort) {
+            SearchBudget budget) {
         this.view = view;
         this.bucket = bucket;
         this.definition = definition;
         this.snapshot = snapshot;
         this.user = user;
-        this.effort = effort;
+        this.budget = budget;
         seesAll = user.covers(definition);
     }
 
@@ -76,7 +83,7 @@ public final class Searcher {
         var selection = request.selection();
         var sortBy = request.sortBy();
         var byScore = sortBy == null && selection.nearest() == null;
-        var best = new BestRows(request.order(), (long) offset + count, effort);
+        var best = new BestRows(request.order(), (long) offset + count, budget);
         var orders = orders(selection, sortBy);
         var total =
                 forEach(
@@ -106,7 +113,7 @@ public final class Searcher {
         var rows = new ArrayList<Row>();
         for (var row : new Page(total, best.drain()).slice(offset, count).rows()) {
             rows.add(load(row, request.projection()));
-            effort.hold(rows.getLast().weight());
+            budget.hold(rows.getLast().weight());
         }
         return new Page(total, rows);
     }
@@ -134,14 +141,54 @@ public final class Searcher {
         };
     }
 
-    /// Passes the rows with which an aggregation begins.
+    /// Passes the matches of an aggregation to its steps.
     ///
     /// @return the number of matches
-    public long feed(Aggregation aggregation, Consumer<Row> next) {
+    public long feed(Aggregation aggregation, Pipeline steps) throws IOException {
+        var selection = aggregation.selection();
+        var grouping = selection.distances().isEmpty() ? steps.numericGrouping() : null;
+        var grouper =
+                grouping == null
+                        ? null
+                        : TagGrouper.of(definition, aggregation.projection(), grouping);
+        if (grouper == null) {
+            return feed(aggregation, false, steps::add);
+        }
+        var weight = LuceneQueries.weigh(definition, selection, snapshot, false, budget);
+        var matches = new ArrayList<FixedBitSet>();
+        for (var leaf : snapshot.leaves()) {
+            budget.hold(leaf.reader().maxDoc() / Byte.SIZE);
+            matches.add(matches(weight, leaf));
+        }
+        var total = matches.stream().mapToLong(FixedBitSet::cardinality).sum();
+        if (total <= ORDERED_BATCH) {
+            return feed(aggregation, false, steps::add);
+        }
+        var rows = new RowReader(definition, aggregation, this::source, budget);
+        for (var leaf : snapshot.leaves()) {
+            var hit = new Hit(leaf.reader(), selection, definition);
+            grouper.group(
+                    leaf.reader(),
+                    matches.get(leaf.ord),
+                    budget,
+                    (document, _) -> steps.add(rows.read(hit.moveTo(document, 0), false)));
+        }
+        return total;
+    }
+
+    /// Passes the rows with which an aggregation begins.
+    ///
+    /// @param isKept whether `next` keeps the rows instead of running the steps
+    /// @return the number of matches
+    public long feed(Aggregation aggregation, boolean isKept, Consumer<Row> next) {
         var selection = aggregation.selection();
         var projection = aggregation.projection();
         var ordered = selection.nearest() != null ? Long.MAX_VALUE : aggregation.orderedRows();
-        var best = new BestRows(Row.BY_DISTANCE, ordered == 0 ? ORDERED_BATCH : ordered, effort);
+        var best = new BestRows(Row.BY_DISTANCE, ordered == 0 ? ORDERED_BATCH : ordered, budget);
+        var columns =
+                projection.loadsAll() || !selection.distances().isEmpty()
+                        ? null
+                        : new RowReader(definition, aggregation, this::source, budget);
 
         try {
             var total =
@@ -150,7 +197,10 @@ public final class Searcher {
                             aggregation.addsScores(),
                             hit -> {
                                 if (ordered == 0 && best.last() != null) {
-                                    next.accept(load(hit.row(null), projection));
+                                    next.accept(
+                                            columns == null
+                                                    ? load(hit.row(null), projection)
+                                                    : columns.read(hit, isKept));
                                 } else {
                                     best.add(hit.row(null));
                                 }
@@ -162,12 +212,90 @@ public final class Searcher {
         }
     }
 
+    /// The matches of an aggregation that [can stream][Aggregation#canStream].
+    public Matches stream(Aggregation aggregation) throws IOException {
+        return new Matches(aggregation);
+    }
+
+    /// Loads one match at a time. A few matches are in the order of their keys, and more in that of
+    /// the files.
+    public final class Matches {
+
+        /// The maximum of matches that are ordered by key.
+        public static final int FEW = 1_000;
+
+        private final Selection selection;
+        private final Projection projection;
+        private final boolean scores;
+        private final Weight weight;
+        private final Deque<Row> found = new ArrayDeque<>();
+        private final Iterator<LeafReaderContext> leaves = snapshot.leaves().iterator();
+        private Snapshot.@Nullable Scan scan;
+        private long total;
+
+        private Matches(Aggregation aggregation) throws IOException {
+            selection = aggregation.selection();
+            projection = aggregation.projection();
+            scores = aggregation.addsScores();
+            weight = LuceneQueries.weigh(definition, selection, snapshot, scores, budget);
+            for (var leaf : snapshot.leaves()) {
+                snapshot.forEach(weight, false, leaf, budget, visible(leaf, (_, _) -> total++));
+            }
+            if (total <= FEW) {
+                find(total);
+                var sorted = found.stream().sorted(Row.BY_DISTANCE).toList();
+                found.clear();
+                found.addAll(sorted);
+            }
+        }
+
+        public long total() {
+            return total;
+        }
+
+        /// Null after the last.
+        public @Nullable Row next() throws IOException {
+            find(1);
+            var row = found.poll();
+            if (row == null) {
+                return null;
+            }
+            budget.hold(-row.weight());
+            return load(row, projection);
+        }
+
+        private void find(long wanted) throws IOException {
+            while (found.size() < wanted) {
+                if (scan != null && scan.advance(STREAMED_WINDOW)) {
+                    continue;
+                }
+                if (!leaves.hasNext()) {
+                    return;
+                }
+                var leaf = leaves.next();
+                var hit = new Hit(leaf.reader(), selection, definition);
+                scan =
+                        snapshot.scan(
+                                weight,
+                                scores,
+                                leaf,
+                                budget,
+                                visible(
+                                        leaf,
+                                        (document, score) -> {
+                                            found.add(hit.moveTo(document, score).row(null));
+                                            budget.hold(found.getLast().weight());
+                                        }));
+            }
+        }
+    }
+
     private Source source(Bytes key) {
         return Source.in(view, bucket, key, definition);
     }
 
     private Row load(Row row, Projection projection) {
-        effort.step();
+        budget.step();
         var fields = new LinkedHashMap<Bytes, Value>();
         if (!projection.equals(Projection.NOTHING)) {
             var source = source(row.key());
@@ -175,14 +303,14 @@ public final class Searcher {
             for (var column : projection.columns()) {
                 var distance = row.fields().get(column.identifier());
                 var value = distance != null ? distance : source.read(column);
-                effort.step();
+                budget.step();
                 if (value != null) {
                     fields.put(column.name(), value);
-                    effort.hold(value.weight());
+                    budget.hold(value.weight());
                     held += value.weight();
                 }
             }
-            effort.hold(-held);
+            budget.hold(-held);
             if (projection.loadsAll()) {
                 source.readAll(fields::putIfAbsent);
             }
@@ -192,11 +320,7 @@ public final class Searcher {
 
     private long forEach(Selection selection, boolean scores, IOConsumer<Hit> action)
             throws IOException {
-        var weight =
-                snapshot.weigh(
-                        new LuceneQueries(definition, selection.options(), snapshot, effort)
-                                .of(selection.clause(), 1),
-                        scores);
+        var weight = LuceneQueries.weigh(definition, selection, snapshot, scores, budget);
         var nearest = selection.nearest();
         if (nearest != null) {
             return forEach(
@@ -214,7 +338,7 @@ public final class Searcher {
                     weight,
                     scores,
                     leaf,
-                    effort,
+                    budget,
                     visible(
                             leaf,
                             (document, score) -> {
@@ -235,7 +359,7 @@ public final class Searcher {
             var scorer = scores == null ? null : scores.scorer(leaf);
             while (next < documents.length
                     && documents[next] < leaf.docBase + leaf.reader().maxDoc()) {
-                effort.step();
+                budget.step();
                 var document = documents[next++] - leaf.docBase;
                 action.accept(
                         hit.moveTo(
@@ -261,7 +385,7 @@ public final class Searcher {
     }
 
     private int[] nearest(Clause.Nearest query, @Nullable Weight filter) throws IOException {
-        var neighbours = new Neighbours(query, effort);
+        var neighbours = new Neighbours(query, budget);
         for (var leaf : snapshot.leaves()) {
             if (filter == null) {
                 neighbours.search(leaf, snapshot.live()[leaf.ord], leaf.reader().numDocs());
@@ -274,9 +398,12 @@ public final class Searcher {
     }
 
     private FixedBitSet matches(Weight weight, LeafReaderContext leaf) throws IOException {
+        if (seesAll) {
+            return snapshot.matches(weight, leaf, budget);
+        }
         var matches = new FixedBitSet(leaf.reader().maxDoc());
         snapshot.forEach(
-                weight, false, leaf, effort, visible(leaf, (document, _) -> matches.set(document)));
+                weight, false, leaf, budget, visible(leaf, (document, _) -> matches.set(document)));
         return matches;
     }
 
@@ -288,10 +415,10 @@ public final class Searcher {
             var visible = matches(all, leaf);
             var terms = Terms.getTerms(leaf.reader(), field.id()).iterator();
             for (var term = terms.next(); term != null; term = terms.next()) {
-                effort.step();
+                budget.step();
                 if (hasAny(terms.postings(null, PostingsEnum.NONE), visible)
                         && tags.add(Layout.bytes(term))) {
-                    effort.hold(80 + term.length);
+                    budget.hold(80 + term.length);
                 }
             }
             if (hasAny(leaf.reader().postings(Layout.empty(field)), visible)) {
@@ -320,12 +447,12 @@ public final class Searcher {
         for (var leaf : snapshot.leaves()) {
             var values = new LeafValues(leaf.reader());
             var errors = DocValues.getBinary(leaf.reader(), Layout.ERROR);
-            snapshot.forEach(indexed, false, leaf, effort, (_, _) -> counts[0]++);
+            snapshot.forEach(indexed, false, leaf, budget, (_, _) -> counts[0]++);
             snapshot.forEach(
                     failed,
                     false,
                     leaf,
-                    effort,
+                    budget,
                     (document, _) -> {
                         counts[1]++;
                         var key = Layout.bytes(values.key(document));

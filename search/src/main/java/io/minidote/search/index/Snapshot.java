@@ -1,6 +1,6 @@
 package io.minidote.search.index;
 
-import io.minidote.search.query.Effort;
+import io.minidote.search.query.SearchBudget;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -8,6 +8,7 @@ import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.MultiReader;
+import org.apache.lucene.search.DocIdSetIterator;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.LeafCollector;
 import org.apache.lucene.search.Query;
@@ -15,6 +16,7 @@ import org.apache.lucene.search.Scorable;
 import org.apache.lucene.search.ScoreMode;
 import org.apache.lucene.search.Weight;
 import org.apache.lucene.util.Bits;
+import org.apache.lucene.util.FixedBitSet;
 import org.apache.lucene.util.SparseFixedBitSet;
 import org.jspecify.annotations.Nullable;
 
@@ -28,14 +30,21 @@ record Snapshot(IndexSearcher searcher, @Nullable Bits[] live) {
     private static final int WINDOW = 16_384;
 
     static {
-        // The parser limits the clauses. Each word becomes up to three terms in each field.
-        IndexSearcher.setMaxClauseCount(Math.max(IndexSearcher.getMaxClauseCount(), 1 << 16));
+        // The size of a query and search.memory limit the clauses.
+        IndexSearcher.setMaxClauseCount(Integer.MAX_VALUE);
     }
 
     /// Gets the matches in one leaf, in ascending order.
     @FunctionalInterface
     interface Visitor {
         void visit(int document, float score) throws IOException;
+    }
+
+    /// A pass over one leaf, in portions.
+    interface Scan {
+
+        /// Visits the matches among the next documents; false if the leaf had ended.
+        boolean advance(int documents) throws IOException;
     }
 
     /// @param hidden documents of `files`, in ascending order
@@ -45,6 +54,7 @@ record Snapshot(IndexSearcher searcher, @Nullable Bits[] live) {
         // It takes no reference, and is never closed: the users of `files` hold theirs.
         var searcher = new IndexSearcher(added.isEmpty() ? files : new MultiReader(readers));
         searcher.setQueryCache(null);
+        searcher.setSimilarity(TextQueries.WITHOUT_RARITY);
         @Nullable Bits[] live = new Bits[searcher.getLeafContexts().size()];
         var next = 0;
         for (var leaf : files.leaves()) {
@@ -78,24 +88,49 @@ record Snapshot(IndexSearcher searcher, @Nullable Bits[] live) {
     }
 
     Weight weigh(Query query, boolean scores) throws IOException {
-        try {
-            return searcher.createWeight(
-                    searcher.rewrite(query),
-                    scores ? ScoreMode.COMPLETE : ScoreMode.COMPLETE_NO_SCORES,
-                    1);
-        } catch (IndexSearcher.TooManyClauses _) {
-            throw LuceneQueries.tooManyTerms();
-        }
+        return searcher.createWeight(
+                searcher.rewrite(query),
+                scores ? ScoreMode.COMPLETE : ScoreMode.COMPLETE_NO_SCORES,
+                1);
     }
 
     void forEach(
-            Weight weight, boolean scores, LeafReaderContext leaf, Effort effort, Visitor visitor)
+            Weight weight,
+            boolean scores,
+            LeafReaderContext leaf,
+            SearchBudget budget,
+            Visitor visitor)
+            throws IOException {
+        var scan = scan(weight, scores, leaf, budget, visitor);
+        while (scan.advance(WINDOW)) {
+            // The visitor gets the matches.
+        }
+    }
+
+    FixedBitSet matches(Weight weight, LeafReaderContext leaf, SearchBudget budget)
+            throws IOException {
+        var matches = new FixedBitSet(leaf.reader().maxDoc());
+        var scorer = weight.scorer(leaf);
+        var documents = scorer == null ? DocIdSetIterator.empty() : scorer.iterator();
+        for (documents.nextDoc(); documents.docID() < matches.length(); budget.check()) {
+            documents.intoBitSet(
+                    Math.min(matches.length(), documents.docID() + WINDOW), matches, 0);
+        }
+        var counted = live[leaf.ord];
+        if (counted != null) {
+            counted.applyMask(matches, 0);
+        }
+        return matches;
+    }
+
+    Scan scan(
+            Weight weight,
+            boolean scores,
+            LeafReaderContext leaf,
+            SearchBudget budget,
+            Visitor visitor)
             throws IOException {
         var scorer = weight.bulkScorer(leaf);
-        effort.check();
-        if (scorer == null) {
-            return;
-        }
         var collector =
                 new LeafCollector() {
                     private @Nullable Scorable current;
@@ -107,13 +142,24 @@ record Snapshot(IndexSearcher searcher, @Nullable Bits[] live) {
 
                     @Override
                     public void collect(int document) throws IOException {
-                        effort.step();
+                        budget.step();
                         visitor.visit(document, current == null ? 0 : current.score());
                     }
                 };
         var size = leaf.reader().maxDoc();
-        for (var from = 0; from < size; effort.check()) {
-            from = scorer.score(collector, live[leaf.ord], from, Math.min(size, from + WINDOW));
-        }
+        var next = new int[1];
+        return documents -> {
+            budget.check();
+            if (scorer == null || next[0] >= size) {
+                return false;
+            }
+            next[0] =
+                    scorer.score(
+                            collector,
+                            live[leaf.ord],
+                            next[0],
+                            Math.min(size, next[0] + documents));
+            return true;
+        };
     }
 }

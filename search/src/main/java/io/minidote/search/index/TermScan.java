@@ -1,9 +1,11 @@
 package io.minidote.search.index;
 
-import io.minidote.search.query.Effort;
+import io.minidote.search.query.Clause;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Attribute;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.lucene.index.FilteredTermsEnum;
@@ -14,53 +16,99 @@ import org.apache.lucene.search.QueryVisitor;
 import org.apache.lucene.util.AttributeSource;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.StringHelper;
+import org.apache.lucene.util.automaton.CompiledAutomaton;
+import org.apache.lucene.util.automaton.LevenshteinAutomata;
+import org.jspecify.annotations.Nullable;
 
-/// The documents with a word or tag that begins with a prefix and passes a test. Unlike an
-/// automaton it takes no time to build, and ends at the time limit.
+/// The documents with a word or tag that fits a pattern. The scan ends at the time limit.
 final class TermScan extends MultiTermQuery {
 
     private static final int ANY_ONE = -1;
     private static final int ANY_MANY = -2;
 
-    private final BytesRef prefix;
-    private final Predicate<String> test;
-    private final Effort effort;
+    /// The automaton of a longer word takes more time than it saves.
+    private static final int LONGEST_AUTOMATON = 32;
 
-    TermScan(Attribute field, String prefix, Predicate<String> test, Effort effort) {
+    /// Selects terms of a field.
+    interface Selector {
+        TermsEnum in(Terms terms) throws IOException;
+    }
+
+    private final Selector selector;
+    private final Set<BytesRef> excluded;
+
+    TermScan(Attribute field, Selector selector, Set<BytesRef> excluded) {
         super(field.id(), CONSTANT_SCORE_REWRITE);
-        this.prefix = new BytesRef(prefix);
-        this.test = test;
-        this.effort = effort;
+        this.selector = selector;
+        this.excluded = excluded;
     }
 
     @Override
     protected TermsEnum getTermsEnum(Terms terms, AttributeSource unused) throws IOException {
-        return new FilteredTermsEnum(terms.iterator()) {
-            {
-                setInitialSeekTerm(prefix);
-            }
-
+        return new FilteredTermsEnum(selector.in(terms), false) {
             @Override
             protected AcceptStatus accept(BytesRef term) {
-                effort.step();
-                if (!StringHelper.startsWith(term, prefix)
-                        || term.bytes[term.offset] == Layout.STEM) {
-                    return AcceptStatus.END;
-                }
-                return test.test(
-                                new String(
-                                        term.bytes,
-                                        term.offset,
-                                        term.length,
-                                        StandardCharsets.UTF_8))
-                        ? AcceptStatus.YES
-                        : AcceptStatus.NO;
+                return excluded.contains(term) ? AcceptStatus.NO : AcceptStatus.YES;
             }
         };
     }
 
+    /// Null if the word is no pattern. Unlike an automaton, a scan takes no time to build.
+    static @Nullable Selector selector(Clause.Word word, SearchBudget budget) {
+        var text = word.text();
+        return switch (word.shape()) {
+            case EXACT, STEMMED -> null;
+            case PREFIX -> scan(text, _ -> true, budget);
+            case SUFFIX -> scan("", term -> term.endsWith(text), budget);
+            case INFIX -> scan("", term -> term.contains(text), budget);
+            case WILDCARD -> scan(text.split("[*?\\\\]", 2)[0], wildcard(text, budget), budget);
+        };
+    }
+
+    static Selector selector(Clause.Fuzzy fuzzy, SearchBudget budget) {
+        if (fuzzy.edits() > LevenshteinAutomata.MAXIMUM_SUPPORTED_DISTANCE
+                || fuzzy.text().length() > LONGEST_AUTOMATON) {
+            return scan("", near(fuzzy.text(), fuzzy.edits(), budget), budget);
+        }
+        budget.check();
+        var automaton =
+                new CompiledAutomaton(
+                        new LevenshteinAutomata(fuzzy.text(), false).toAutomaton(fuzzy.edits()),
+                        true,
+                        false);
+        budget.hold(automaton.ramBytesUsed());
+        return automaton::getTermsEnum;
+    }
+
+    private static Selector scan(String begin, Predicate<String> test, SearchBudget budget) {
+        var prefix = new BytesRef(begin);
+        return terms ->
+                new FilteredTermsEnum(terms.iterator()) {
+                    {
+                        setInitialSeekTerm(prefix);
+                    }
+
+                    @Override
+                    protected AcceptStatus accept(BytesRef term) {
+                        budget.step();
+                        if (!StringHelper.startsWith(term, prefix)
+                                || term.bytes[term.offset] == Layout.STEM) {
+                            return AcceptStatus.END;
+                        }
+                        return test.test(
+                                        new String(
+                                                term.bytes,
+                                                term.offset,
+                                                term.length,
+                                                StandardCharsets.UTF_8))
+                                ? AcceptStatus.YES
+                                : AcceptStatus.NO;
+                    }
+                };
+    }
+
     /// `?` stands for one character, `*` for any number, and `\` escapes the next.
-    static Predicate<String> wildcard(String text, Effort effort) {
+    private static Predicate<String> wildcard(String text, SearchBudget budget) {
         var parsed = IntStream.builder();
         for (var each = text.codePoints().iterator(); each.hasNext(); ) {
             var c = each.nextInt();
@@ -70,14 +118,14 @@ final class TermScan extends MultiTermQuery {
                             : c == '?' ? ANY_ONE : c == '*' ? ANY_MANY : c);
         }
         var pattern = parsed.build().toArray();
-        return word -> matches(pattern, word.codePoints().toArray(), effort);
+        return word -> matches(pattern, word.codePoints().toArray(), budget);
     }
 
-    private static boolean matches(int[] pattern, int[] word, Effort effort) {
+    private static boolean matches(int[] pattern, int[] word, SearchBudget budget) {
         var next = 0;
         var afterStar = -1;
         var skipped = 0;
-        for (var at = 0; at < word.length || next < pattern.length; effort.step()) {
+        for (var at = 0; at < word.length || next < pattern.length; budget.step()) {
             if (next < pattern.length && pattern[next] == ANY_MANY) {
                 afterStar = ++next;
                 skipped = at;
@@ -97,7 +145,7 @@ final class TermScan extends MultiTermQuery {
     }
 
     /// Accepts the words within a Levenshtein distance.
-    static Predicate<String> near(String text, int edits, Effort effort) {
+    private static Predicate<String> near(String text, int edits, SearchBudget budget) {
         var wanted = text.codePoints().toArray();
         return word -> {
             if (Math.abs(word.codePointCount(0, word.length()) - wanted.length) > edits) {
@@ -105,7 +153,7 @@ final class TermScan extends MultiTermQuery {
             }
             var row = IntStream.rangeClosed(0, wanted.length).toArray();
             for (var letter : word.codePoints().toArray()) {
-                effort.step();
+                budget.step();
                 var diagonal = row[0]++;
                 for (var i = 1; i < row.length; i++) {
                     var replaced = diagonal + (wanted[i - 1] == letter ? 0 : 1);

@@ -8,8 +8,11 @@ import org.apache.lucene.codecs.FilterCodec;
 import org.apache.lucene.codecs.KnnVectorsFormat;
 import org.apache.lucene.codecs.KnnVectorsReader;
 import org.apache.lucene.codecs.KnnVectorsWriter;
+import org.apache.lucene.codecs.lucene99.Lucene99FlatVectorsFormat;
 import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsFormat;
+import org.apache.lucene.codecs.lucene99.Lucene99HnswVectorsWriter;
 import org.apache.lucene.codecs.perfield.PerFieldKnnVectorsFormat;
+import org.apache.lucene.index.SegmentCommitInfo;
 import org.apache.lucene.index.SegmentReadState;
 import org.apache.lucene.index.SegmentWriteState;
 import org.apache.lucene.store.IOContext;
@@ -18,11 +21,19 @@ import org.apache.lucene.store.IOContext;
 /// merges, so refreshes stay short. New vectors are searched exactly until then.
 final class VectorCodec extends FilterCodec {
 
-    private final Definition definition;
+    private static final String LACKS_GRAPH = "minidote.lacks-graph";
 
-    VectorCodec(Definition definition) {
+    private final Definition definition;
+    private final GraphMemory memory;
+
+    VectorCodec(Definition definition, GraphMemory memory) {
         super(Codec.getDefault().getName(), Codec.getDefault());
         this.definition = definition;
+        this.memory = memory;
+    }
+
+    static boolean lacksGraph(SegmentCommitInfo segment) {
+        return segment.info.getAttribute(LACKS_GRAPH) != null;
     }
 
     @Override
@@ -35,7 +46,7 @@ final class VectorCodec extends FilterCodec {
         };
     }
 
-    private static final class Format extends KnnVectorsFormat {
+    private final class Format extends KnnVectorsFormat {
 
         private static final KnnVectorsFormat PLAIN = new Lucene99HnswVectorsFormat();
 
@@ -49,16 +60,26 @@ final class VectorCodec extends FilterCodec {
         @Override
         public KnnVectorsWriter fieldsWriter(SegmentWriteState state) throws IOException {
             var buildsGraph =
-                    space.hasGraph() && state.context.context() == IOContext.Context.MERGE;
-            return new Lucene99HnswVectorsFormat(
-                            space.links(),
-                            Math.min(
-                                    space.efConstruction(),
-                                    Lucene99HnswVectorsFormat.MAXIMUM_BEAM_WIDTH),
-                            buildsGraph
-                                    ? Lucene99HnswVectorsFormat.HNSW_GRAPH_THRESHOLD
-                                    : Integer.MAX_VALUE)
-                    .fieldsWriter(state);
+                    space.hasGraph()
+                            && state.context.context() == IOContext.Context.MERGE
+                            && memory.reserve(
+                                    state.segmentInfo.maxDoc()
+                                            * GraphMemory.perDocument(definition));
+            if (space.hasGraph() && !buildsGraph) {
+                state.segmentInfo.putAttribute(LACKS_GRAPH, "true");
+            }
+            var flat = new Lucene99FlatVectorsFormat(Closeness.of(space));
+            return new Lucene99HnswVectorsWriter(
+                    state,
+                    space.links(),
+                    Math.min(space.efConstruction(), Lucene99HnswVectorsFormat.MAXIMUM_BEAM_WIDTH),
+                    flat,
+                    flat.fieldsWriter(state),
+                    1,
+                    null,
+                    buildsGraph
+                            ? Lucene99HnswVectorsFormat.HNSW_GRAPH_THRESHOLD
+                            : Integer.MAX_VALUE);
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.minidote.search.index;
 
 import java.io.IOException;
-import java.util.function.Function;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.search.ConstantScoreScorer;
 import org.apache.lucene.search.ConstantScoreWeight;
@@ -13,6 +12,7 @@ import org.apache.lucene.search.ScoreMode;
 import org.apache.lucene.search.ScorerSupplier;
 import org.apache.lucene.search.TwoPhaseIterator;
 import org.apache.lucene.search.Weight;
+import org.apache.lucene.util.IOFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The matches of another query that pass a test. It has no score.
@@ -28,9 +28,9 @@ final class VerifiedQuery extends Query {
     private static final float COST = 1_000;
 
     private final Query candidates;
-    private final Function<LeafReaderContext, Check> checks;
+    private final IOFunction<LeafReaderContext, Check> checks;
 
-    VerifiedQuery(Query candidates, Function<LeafReaderContext, Check> checks) {
+    VerifiedQuery(Query candidates, IOFunction<LeafReaderContext, Check> checks) {
         this.candidates = candidates;
         this.checks = checks;
     }

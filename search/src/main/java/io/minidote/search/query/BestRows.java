@@ -12,12 +12,12 @@ public final class BestRows {
     private final Comparator<Row> order;
     private final PriorityQueue<Row> rows;
     private final long most;
-    private final Effort effort;
+    private final SearchBudget budget;
 
-    public BestRows(Comparator<Row> order, long most, Effort effort) {
+    public BestRows(Comparator<Row> order, long most, SearchBudget budget) {
         this.order = order;
         this.most = most;
-        this.effort = effort;
+        this.budget = budget;
         rows = new PriorityQueue<>(order.reversed());
     }
 
@@ -29,7 +29,7 @@ public final class BestRows {
     public void add(Row row) {
         var last = last();
         if (last == null ? most > 0 : order.compare(row, last) < 0) {
-            effort.hold(row.weight() - (last == null ? 0 : rows.remove().weight()));
+            budget.hold(row.weight() - (last == null ? 0 : rows.remove().weight()));
             rows.add(row);
         }
     }
@@ -38,7 +38,7 @@ public final class BestRows {
     public List<Row> drain() {
         var sorted = new ArrayList<>(rows);
         rows.clear();
-        sorted.forEach(row -> effort.hold(-row.weight()));
+        sorted.forEach(row -> budget.hold(-row.weight()));
         sorted.sort(order);
         return sorted;
     }

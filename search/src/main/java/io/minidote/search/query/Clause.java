@@ -41,8 +41,18 @@ public sealed interface Clause {
         PREFIX,
         SUFFIX,
         INFIX,
-        WILDCARD
+        WILDCARD;
+
+        /// The shape of one of several words. The stars of a pattern stay at the outer ends.
+        Shape ofPart(boolean isFirst, boolean isLast) {
+            var opens = isFirst && (this == SUFFIX || this == INFIX);
+            var continues = isLast && (this == PREFIX || this == INFIX);
+            return opens ? (continues ? INFIX : SUFFIX) : continues ? PREFIX : STEMMED;
+        }
     }
+
+    /// A parameter with separators. It matches by all its words, or as one word.
+    record Split(And words, Clause whole) implements Clause {}
 
     record Fuzzy(List<Attribute> fields, String text, int edits) implements Clause {}
 
@@ -82,10 +92,9 @@ public sealed interface Clause {
                 || least == most && (isAbove || isBelow)) {
             return NONE;
         }
-        return new Range(
-                field,
-                (isAbove ? Math.nextUp(least) : least) + 0.0,
-                (isBelow ? Math.nextDown(most) : most) + 0.0);
+        var first = (isAbove ? Math.nextUp(least) : least) + 0.0;
+        var last = (isBelow ? Math.nextDown(most) : most) + 0.0;
+        return first > last ? NONE : new Range(field, first, last);
     }
 
     static Clause circle(@Nullable Attribute field, GeoPoint centre, double radius, String unit) {

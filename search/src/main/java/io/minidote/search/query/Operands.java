@@ -12,31 +12,31 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Parses the parts of a query that contain no clauses: words, tags, ranges and vectors. A
-/// parameter stands for exactly one value.
+/// parameter is never parsed as a query.
 final class Operands {
 
-    static final int MOST_CLAUSES = 4_096;
+    private static final int BYTES_PER_CLAUSE = 96;
     private static final int MOST_PARAMETER_BYTES = 1 << 20;
 
     private final Tokens in;
     private final QueryOptions options;
-    private int clauses;
+    private final SearchBudget budget;
     private long parameterBytes;
 
-    Operands(Tokens in, QueryOptions options) {
+    Operands(Tokens in, QueryOptions options, SearchBudget budget) {
         this.in = in;
         this.options = options;
-        clauses = options.filters.size();
+        this.budget = budget;
     }
 
     void count() {
-        if (++clauses > MOST_CLAUSES) {
-            throw in.error("a query has at most " + MOST_CLAUSES + " clauses");
-        }
+        budget.hold(BYTES_PER_CLAUSE);
     }
 
     void requireSecondDialect() {
@@ -98,31 +98,73 @@ final class Operands {
 
     // --- text and tags
 
-    private static List<Attribute> texts(List<Attribute> scope) {
+    private List<Attribute> texts(List<Attribute> scope) {
+        budget.hold(32 + 4L * scope.size());
         return scope.stream().filter(field -> field.isIndexedAs(Attribute.Type.TEXT)).toList();
     }
 
     boolean isStopWord(Tokens.Token token) {
         return token.kind() == Kind.WORD
                 && !token.isPattern()
-                && options.stopWords.contains(Words.lower(token.text()));
+                && options.stopWords.contains(Words.fold(token.text()));
     }
 
     /// Null for stop words.
     @Nullable Clause word(List<Attribute> scope) {
         count();
         var token = in.peek();
-        var text = Words.lower(term());
-        if (token.kind() != Kind.QUOTED || token.isPattern() || text.isEmpty()) {
-            return isStopWord(token) ? null : word(token, texts(scope), text, token.shape());
+        var text = term();
+        var fields = texts(scope);
+        if (token.kind() == Kind.QUOTED && !token.isPattern() && !text.isEmpty()) {
+            var words = split(token.text(), options.stopWords);
+            return words.isEmpty() ? null : new Clause.Phrase(fields, words);
         }
+        if (isStopWord(token)) {
+            return null;
+        }
+        var whole = word(token, fields, Words.fold(text), token.shape());
+        return token.shape() == Clause.Shape.WILDCARD
+                ? whole
+                : allWords(token, text, whole, (word, shape) -> word(fields, word, shape));
+    }
+
+    private List<String> split(String text, Set<String> stopWords) {
         var words = new ArrayList<String>();
-        var splitter = new Words.Splitter(token.text(), options.stopWords);
+        var splitter = new Words.Splitter(text, stopWords);
         for (var word = splitter.next(); word != null; word = splitter.next()) {
             count();
             words.add(word);
         }
-        return words.isEmpty() ? null : new Clause.Phrase(texts(scope), words);
+        return words;
+    }
+
+    /// Splits a parameter, or a token with separators beyond ASCII, like the text of a document.
+    ///
+    /// @param whole finds it as one word, which it is in a document that escapes the separators
+    private @Nullable Clause allWords(
+            Tokens.Token token,
+            String text,
+            Clause whole,
+            BiFunction<String, Clause.Shape, Clause> clauses) {
+        var isParameter = token.kind() == Kind.PARAMETER;
+        if (!isParameter && Words.isAscii(text)) {
+            return whole;
+        }
+        var words = split(isParameter ? text : token.text(), Set.of());
+        if (words.equals(List.of(Words.fold(Words.unescape(text))))) {
+            return whole;
+        }
+        var parts = new ArrayList<Clause>();
+        for (var i = 0; i < words.size(); i++) {
+            var shape = token.shape().ofPart(i == 0, i == words.size() - 1);
+            if (shape != Clause.Shape.STEMMED || !options.stopWords.contains(words.get(i))) {
+                parts.add(clauses.apply(words.get(i), shape));
+            }
+        }
+        if (parts.isEmpty()) {
+            return isParameter ? whole : null;
+        }
+        return isParameter ? new Clause.Split(new Clause.And(parts), whole) : new Clause.And(parts);
     }
 
     /// Redis removes escapes from parameters too, so some clients add them. Others mean the
@@ -154,17 +196,23 @@ final class Operands {
         return new Clause.Word(fields, text, shape);
     }
 
-    Clause fuzzy(List<Attribute> scope) {
+    @Nullable Clause fuzzy(List<Attribute> scope) {
         count();
         var edits = 0;
         while (edits < 3 && in.take("%")) {
             edits++;
         }
-        var text = Words.lower(plainTerm());
+        var token = in.peek();
+        var text = plainTerm();
         for (var i = 0; i < edits; i++) {
             in.expect("%");
         }
-        return new Clause.Fuzzy(texts(scope), text, edits);
+        var whole = new Clause.Fuzzy(texts(scope), Words.fold(text), edits);
+        return allWords(
+                token,
+                text,
+                whole,
+                (word, _) -> new Clause.Fuzzy(whole.fields(), word, whole.edits()));
     }
 
     Clause tags(@Nullable Attribute field) {

@@ -16,11 +16,12 @@ public record Projection(List<Column> columns, boolean loadsAll) {
 
     public static final Projection NOTHING = new Projection(List.of(), false);
 
+    private static final int MOST_WORDS = 4_096;
+
     /// Reads the list of RETURN or LOAD.
     public static List<Column> columns(Definition definition, String option, List<Bytes> words) {
-        if (words.size() > Operands.MOST_CLAUSES) {
-            throw SearchException.invalid(
-                    "%s takes at most %s arguments", option, Operands.MOST_CLAUSES);
+        if (words.size() > MOST_WORDS) {
+            throw SearchException.invalid("%s takes at most %s arguments", option, MOST_WORDS);
         }
         var columns = new ArrayList<Column>();
         for (var in = new Arguments(words); in.hasNext(); ) {

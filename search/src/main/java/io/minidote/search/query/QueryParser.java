@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 /// A part that has only stop words is null, and is left out of the clause around it.
 final class QueryParser {
 
-    private static final int DEEPEST = 64;
+    private static final int DEEPEST = 256;
+
+    /// Each level may begin with a sign and a field.
+    private static final int MOST_OPERATORS = 2 * DEEPEST;
 
     /// An operator's operand goes on as long as the next token has a higher level.
     ///
@@ -43,13 +46,14 @@ final class QueryParser {
     private final QueryOptions options;
     private final boolean isFirstDialect;
     private final List<Clause.Distance> distances = new ArrayList<>();
-    private int depth;
+    private int parentheses;
+    private int operators;
 
-    QueryParser(String text, QueryOptions options) {
+    QueryParser(String text, QueryOptions options, SearchBudget budget) {
         this.options = options;
         isFirstDialect = options.dialect == 1;
         in = new Tokens(text, isFirstDialect);
-        operands = new Operands(in, options);
+        operands = new Operands(in, options, budget);
     }
 
     Selection parse() {
@@ -145,18 +149,24 @@ final class QueryParser {
     }
 
     private @Nullable Clause nested(Scope scope, Level above) {
-        if (++depth > DEEPEST) {
+        requireDepth(++operators <= MOST_OPERATORS);
+        var clause = expression(scope, above);
+        operators--;
+        return clause;
+    }
+
+    private void requireDepth(boolean fits) {
+        if (!fits) {
             throw in.error("a query has at most " + DEEPEST + " levels");
         }
-        var clause = expression(scope, above);
-        depth--;
-        return clause;
     }
 
     private @Nullable Clause operand(Scope scope) {
         var token = in.peek();
         if (in.take("(")) {
-            var inner = nested(scope, Level.END);
+            requireDepth(++parentheses <= DEEPEST);
+            var inner = expression(scope, Level.END);
+            parentheses--;
             in.expect(")");
             return inner;
         }
@@ -251,6 +261,9 @@ final class QueryParser {
     }
 
     private Clause with(Clause clause, String attribute, String value) {
+        if (clause instanceof Clause.Split(var words, var whole)) {
+            return new Clause.Split((Clause.And) with(words, attribute, value), whole);
+        }
         switch (attribute) {
             case "slop" -> {
                 var slop = Operands.argument(value).integer("$slop", -1, Integer.MAX_VALUE);

@@ -32,14 +32,14 @@ public final class SearchRequest {
     private boolean showsSortKeys;
 
     /// @throws SearchException if the words are wrong
-    public SearchRequest(Definition definition, List<Bytes> words) {
+    public SearchRequest(Definition definition, List<Bytes> words, SearchBudget budget) {
         var in = new Arguments(words);
         var query = in.word("the query");
         var options = new QueryOptions(definition);
         while (in.hasNext()) {
             read(in, options);
         }
-        selection = Selection.parse(query, options);
+        selection = Selection.parse(query, options, budget);
         if (sortBy != null
                 && definition.attribute(sortBy) == null
                 && selection.distance(sortBy) < 0) {

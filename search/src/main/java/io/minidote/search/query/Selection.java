@@ -18,12 +18,12 @@ public record Selection(
     private static final int LONGEST = 1 << 20;
 
     /// @throws SearchException with the position of the mistake
-    public static Selection parse(Bytes query, QueryOptions options) {
+    public static Selection parse(Bytes query, QueryOptions options, SearchBudget budget) {
         if (query.length() > LONGEST) {
             throw SearchException.invalid(
                     "Syntax error at offset %s: a query has at most that many bytes", LONGEST);
         }
-        return new QueryParser(Words.text(query), options).parse();
+        return new QueryParser(Words.text(query), options, budget).parse();
     }
 
     /// The index of a name in [#distances]; -1 if it is none of them.

@@ -14,6 +14,12 @@ final class Tokens {
     private static final Pattern NUMBER =
             Pattern.compile(
                     "[+-]?+(?:\\d++(?:\\.\\d++)?(?:[eE][+-]?\\d++)?|(?i:inf)(?![\\w\\P{ASCII}]))");
+
+    /// Where no text is expected, a number may also begin or end with its point.
+    private static final Pattern LOOSE_NUMBER =
+            Pattern.compile(
+                    "[+-]?+(?:\\d++\\.\\d*+|(?<![.\\w])\\.\\d++)(?:[eE][+-]?\\d++)?|" + NUMBER);
+
     private static final List<String> COMPARISONS = List.of("==", "!=", ">=", "<=", ">", "<");
 
     enum Kind {
@@ -59,6 +65,10 @@ final class Tokens {
     private final boolean isFirstDialect;
     private final Matcher numbers;
     private int at;
+
+    /// Whether the scan is between brackets or in a list of attributes.
+    private boolean isInValues;
+
     private Token current;
     private Token following;
 
@@ -70,9 +80,9 @@ final class Tokens {
     Tokens(String text, boolean isFirstDialect) {
         this.text = text;
         this.isFirstDialect = isFirstDialect;
-        numbers = NUMBER.matcher(text);
+        numbers = NUMBER.matcher(text).useTransparentBounds(true);
         current = scan(false);
-        following = scan(current.kind == Kind.FIELD);
+        following = scanAfter(current);
     }
 
     Token peek() {
@@ -88,7 +98,7 @@ final class Tokens {
         near = taken.kind == Kind.SIGN ? near : taken.text;
         previousOffset = taken.offset;
         current = following;
-        following = scan(current.kind == Kind.FIELD);
+        following = scanAfter(current);
         return taken;
     }
 
@@ -124,6 +134,15 @@ final class Tokens {
                 Bytes.of(text.substring(0, offset)).length(),
                 word,
                 reason.isEmpty() ? "" : ": " + reason);
+    }
+
+    private Token scanAfter(Token last) {
+        isInValues = last.is("[") || last.is("=>") || isInValues && !last.is("]") && !last.is("}");
+        var pattern = isInValues || last.kind == Kind.COMPARISON ? LOOSE_NUMBER : NUMBER;
+        if (!numbers.pattern().equals(pattern)) {
+            numbers.usePattern(pattern);
+        }
+        return scan(last.kind == Kind.FIELD);
     }
 
     private Token scan(boolean followsField) {

@@ -9,8 +9,8 @@ import io.minidote.search.schema.Attribute;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.Language;
 import io.minidote.search.schema.Words;
-import io.minidote.search.service.Census;
 import io.minidote.search.service.Cursors;
+import io.minidote.search.service.IndexCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -24,9 +24,9 @@ final class InfoReply {
 
     private InfoReply() {}
 
-    static Answer of(IndexStatus index, Census census, int cursors) {
+    static Answer of(IndexStatus index, IndexCounts totals, int cursors) {
         var definition = index.definition();
-        var counts = census.counts();
+        var counts = totals.counts();
         var all = new ArrayList<Map.Entry<Answer, Answer>>();
         all.add(entry("index_name", new Answer.Bulk(index.name())));
         all.add(entry("index_options", Answer.bulks(definition.options())));
@@ -46,8 +46,8 @@ final class InfoReply {
         all.addAll(zeros("offsets_per_term_avg offset_bits_per_record_avg"));
         all.add(entry("hash_indexing_failures", Answer.number(counts.failures())));
         all.addAll(zeros("total_indexing_time"));
-        all.add(entry("indexing", Answer.number(census.progress() < 1 ? 1 : 0)));
-        all.add(entry("percent_indexed", new Answer.Real(census.progress())));
+        all.add(entry("indexing", Answer.number(totals.progress() < 1 ? 1 : 0)));
+        all.add(entry("percent_indexed", new Answer.Real(totals.progress())));
         all.add(entry("number_of_uses", Answer.number(index.searches())));
         all.add(entry("cleaning", Answer.ZERO));
         all.add(
@@ -92,10 +92,7 @@ final class InfoReply {
                                                 orNone(counts.failedKey())),
                                         entry(
                                                 "background indexing status",
-                                                Answer.bulk(
-                                                        index.trouble().isEmpty()
-                                                                ? "OK"
-                                                                : index.trouble()))))));
+                                                Answer.bulk(status(index)))))));
         all.add(entry("field statistics", Answer.NOTHING));
         all.add(entry("backlog", Answer.number(index.backlog())));
         all.add(entry("merging", Answer.number(index.isMerging() ? 1 : 0)));
@@ -108,6 +105,16 @@ final class InfoReply {
 
     private static List<Map.Entry<Answer, Answer>> zeros(String names) {
         return each(names, new Answer.Real(0));
+    }
+
+    private static String status(IndexStatus index) {
+        if (!index.trouble().isEmpty()) {
+            return index.trouble();
+        }
+        return index.withoutGraph() == 0
+                ? "OK"
+                : "%d vectors are searched exactly, because their graph does not fit into search.memory or the free memory; add memory, or lower M"
+                        .formatted(index.withoutGraph());
     }
 
     private static Answer orNone(Bytes text) {

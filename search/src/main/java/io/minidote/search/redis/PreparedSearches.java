@@ -10,9 +10,13 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.UserData;
 import io.minidote.node.Node;
+import io.minidote.search.index.IndexView;
+import io.minidote.search.query.Page;
 import io.minidote.search.query.Row;
+import io.minidote.search.schema.Arguments;
 import io.minidote.search.schema.SearchException;
-import io.minidote.search.service.Census;
+import io.minidote.search.service.Cursors;
+import io.minidote.search.service.IndexCounts;
 import io.minidote.search.service.Lookup;
 import io.minidote.search.service.Plan;
 import io.minidote.search.service.SearchService;
@@ -24,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +38,9 @@ record PreparedSearches(Node node) implements Fact.Preparation {
 
     /// The fact of each row that reads an index.
     record Reads(Lookup.Kind kind) implements Fact {}
+
+    /// The fact of FT.CURSOR.
+    record ReadsCursor() implements Fact {}
 
     private record Context(ReadContext data, Function<Request, Answer> replies)
             implements ReadContext {
@@ -77,14 +85,50 @@ record PreparedSearches(Node node) implements Fact.Preparation {
                                 + " not in scripts, after MINIDOTE.BEGIN or with MINIDOTE.AT");
     }
 
+    /// The action of FT.CURSOR, which also works without a preparation.
+    Answer cursor(ReadContext context, Request request) {
+        return context instanceof Context prepared
+                ? prepared.replies.apply(request)
+                : SearchReplies.guarded(() -> SearchReplies.cursor(cursor(request, false)));
+    }
+
+    /// Null after a deletion.
+    private Cursors.@Nullable Portion cursor(Request request, boolean mayWait) {
+        var cursors = SearchService.of(node).cursors();
+        var owner = SearchRights.ownerOfCursor(request, UserData.of(node.view()));
+        var id =
+                request.word(3)
+                        .integer()
+                        .orElseThrow(() -> SearchException.invalid("Bad cursor ID"));
+        var in = new Arguments(request.from(4));
+        return switch (request.keyword(1)) {
+            case "READ" ->
+                    cursors.read(owner, id, in.take("COUNT") ? in.count("COUNT") : 0, mayWait);
+            case "DEL" -> {
+                cursors.delete(owner, id);
+                yield null;
+            }
+            default -> throw SearchException.invalid("Unknown subcommand");
+        };
+    }
+
+    private static boolean isLookup(Request request) {
+        return request.command().fact(Reads.class) != null;
+    }
+
     @Override
     public CompletableFuture<ReadContext> prepare(List<Request> requests, String otherShards) {
         var searches =
                 requests.stream()
-                        .filter(request -> request.command().fact(Reads.class) != null)
+                        .filter(request ->
+                                isLookup(request)
+                                        || request.command().fact(ReadsCursor.class) != null)
                         .toList();
         try {
-            var brief = searches.size() == 1 ? briefly(searches.getFirst()) : null;
+            var brief =
+                    searches.size() == 1 && isLookup(searches.getFirst())
+                            ? briefly(searches.getFirst())
+                            : null;
             return brief != null
                     ? CompletableFuture.completedFuture(brief)
                     : SearchService.inBackground(() -> run(searches, otherShards))
@@ -127,7 +171,7 @@ record PreparedSearches(Node node) implements Fact.Preparation {
             if (result == null) {
                 return null;
             }
-            var reply = reply(request, view.view(), result);
+            var reply = reply(request, result);
             return context(view.view(), _ -> reply);
         }
     }
@@ -137,35 +181,65 @@ record PreparedSearches(Node node) implements Fact.Preparation {
         try (var view =
                         service.open(
                                 requests.stream()
+                                        .filter(PreparedSearches::isLookup)
                                         .map(request -> lookup(request, node.view(), token))
                                         .toList());
-                var held = service.effort()) {
+                var held = service.budget()) {
             var replies = new IdentityHashMap<Request, Answer>();
             for (var request : requests) {
-                var lookup = lookup(request, view.view(), token);
-                replies.put(
-                        request,
-                        SearchReplies.guarded(() -> {
-                            if (lookup.kind() == Lookup.Kind.INFO && !view.knows(lookup.index())) {
-                                throw unknownIndex();
-                            }
-                            var result = service.run(view, lookup);
-                            var reply = reply(request, view.view(), result);
+                Consumer<Page> keep =
+                        page -> {
                             if (request != requests.getLast()) {
-                                result.page().rows().forEach(row -> held.hold(row.weight()));
+                                page.rows().forEach(row -> held.hold(row.weight()));
                             }
-                            return reply;
-                        }));
+                        };
+                replies.put(
+                        request, SearchReplies.guarded(() -> answer(request, view, token, keep)));
             }
             return context(view.view(), request -> Objects.requireNonNull(replies.get(request)));
         }
+    }
+
+    /// @param keep counts the memory of a reply that waits for later ones
+    private Answer answer(Request request, IndexView view, String token, Consumer<Page> keep) {
+        if (!isLookup(request)) {
+            var portion = cursor(request, true);
+            if (portion != null) {
+                try {
+                    keep.accept(portion.page());
+                } catch (SearchException lost) {
+                    if (portion.cursor() != 0) {
+                        SearchService.of(node)
+                                .cursors()
+                                .delete(
+                                        SearchRights.ownerOfCursor(
+                                                request, UserData.of(node.view())),
+                                        portion.cursor());
+                    }
+                    throw lost;
+                }
+            }
+            return SearchReplies.cursor(portion);
+        }
+        var lookup = lookup(request, view.view(), token);
+        if (lookup.kind() == Lookup.Kind.INFO && !view.knows(lookup.index())) {
+            throw unknownIndex();
+        }
+        var result =
+                SearchService.of(node)
+                        .run(
+                                view,
+                                lookup,
+                                SearchRights.ownerOfCursor(request, UserData.of(view.view())));
+        keep.accept(result.page());
+        return reply(request, result);
     }
 
     private static SearchException unknownIndex() {
         return new SearchException(SearchException.Reason.NO_INDEX, "Unknown index name");
     }
 
-    private Answer reply(Request request, View view, SearchService.Result result) {
+    private Answer reply(Request request, SearchService.Result result) {
         var service = SearchService.of(node);
         var page = result.page();
         return switch (result.plan()) {
@@ -173,13 +247,7 @@ record PreparedSearches(Node node) implements Fact.Preparation {
             case Plan.Aggregate(var aggregation) ->
                     aggregation.cursorCount() == 0
                             ? SearchReplies.rows(page)
-                            : SearchReplies.cursor(
-                                    service.cursors()
-                                            .open(
-                                                    SearchRights.ownerOfCursor(
-                                                            request, UserData.of(view)),
-                                                    page,
-                                                    aggregation));
+                            : SearchReplies.cursor(new Cursors.Portion(page, result.cursor()));
             case Plan.Tags _ ->
                     new Answer.Distinct(Answer.bytes(page.rows().stream().map(Row::key).toList()));
             case Plan.Count _ ->
@@ -187,7 +255,7 @@ record PreparedSearches(Node node) implements Fact.Preparation {
                             service.indexes()
                                     .status(StoredIndex.index(request.bucket(), request.word(1)))
                                     .orElseThrow(PreparedSearches::unknownIndex),
-                            Census.of(page),
+                            IndexCounts.of(page),
                             service.cursors().size());
         };
     }

@@ -4,15 +4,12 @@ import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Fact;
-import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
-import io.minidote.doors.users.UserData;
 import io.minidote.node.Node;
 import io.minidote.search.aggregate.Aggregation;
 import io.minidote.search.query.SearchRequest;
-import io.minidote.search.schema.Arguments;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.service.Lookup;
 import io.minidote.search.service.SearchService;
@@ -87,10 +84,13 @@ public final class SearchCommands {
                                                 SearchService.names(
                                                         context.bucket(StoredIndex.BUCKET),
                                                         request.bucket())))),
-                read(
+                SEARCH.readAll(
                         "ft.cursor READ|DEL index cursor [COUNT count]",
+                        Manner.READS,
                         "Returns the next rows of an aggregation, or drops them.",
-                        this::cursor),
+                        new PreparedSearches(node)::cursor,
+                        new PreparedSearches(node),
+                        new PreparedSearches.ReadsCursor()),
                 read(
                         "ft.config GET option [value]",
                         "Returns the defaults and limits of searches.",
@@ -116,30 +116,10 @@ public final class SearchCommands {
                         SearchReplies.guarded(() -> reading.answer(context, request)));
     }
 
-    private Answer cursor(ReadContext context, Request request) {
-        var cursors = SearchService.of(node).cursors();
-        var owner = SearchRights.ownerOfCursor(request, UserData.of(node.view()));
-        var id =
-                request.word(3)
-                        .integer()
-                        .orElseThrow(() -> SearchException.invalid("Bad cursor ID"));
-        var in = new Arguments(request.from(4));
-        return switch (request.keyword(1)) {
-            case "READ" ->
-                    SearchReplies.cursor(
-                            cursors.read(owner, id, in.take("COUNT") ? in.count("COUNT") : 0));
-            case "DEL" -> {
-                cursors.delete(owner, id);
-                yield Answer.OK;
-            }
-            default -> throw SearchException.invalid("Unknown subcommand");
-        };
-    }
-
     private Answer config(Request request) {
         if (!request.isKeyword(1, "GET")) {
             throw SearchException.invalid(
-                    "FT.CONFIG %s is not supported; use DIALECT and TIMEOUT in queries, or the setting search.timeout",
+                    "FT.CONFIG %s is not supported; use DIALECT and TIMEOUT in queries, or CONFIG SET search.timeout",
                     request.keyword(1));
         }
         var options = new TreeMap<String, Object>();

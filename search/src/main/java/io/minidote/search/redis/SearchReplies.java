@@ -82,8 +82,11 @@ final class SearchReplies {
         return results(page, row -> List.of(fields(row)));
     }
 
-    static Answer cursor(Cursors.Portion portion) {
-        return Answer.many(rows(portion.page()), Answer.number(portion.cursor()));
+    /// @param portion null after a deletion
+    static Answer cursor(Cursors.@Nullable Portion portion) {
+        return portion == null
+                ? Answer.OK
+                : Answer.many(rows(portion.page()), Answer.number(portion.cursor()));
     }
 
     private static Answer results(

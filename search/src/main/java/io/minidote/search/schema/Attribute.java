@@ -1,5 +1,6 @@
 package io.minidote.search.schema;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.json.path.DocumentError;
 import io.minidote.crdt.json.path.JsonPath;
@@ -144,9 +145,14 @@ public record Attribute(
         return weight;
     }
 
+    /// As in Redis, `$name` means `$.name`.
     static JsonPath path(Bytes text) {
+        var lacksDot = text.length() > 1 && text.at(0) == '$' && ".[ ".indexOf(text.at(1)) < 0;
         try {
-            return JsonPath.parse(text);
+            return JsonPath.parse(
+                    lacksDot
+                            ? ByteWriter.joined(Bytes.of("$."), text.slice(1, text.length()))
+                            : text);
         } catch (DocumentError wrong) {
             throw SearchException.invalid("Invalid JSONPath '%s': %s", text, wrong.why());
         }

@@ -43,4 +43,13 @@ public record Column(Bytes name, Bytes identifier, @Nullable JsonPath path, Form
                                 : Form.STORED;
         return new Column(attribute.name(), attribute.identifier(), attribute.path(), form);
     }
+
+    /// The value of a stored text. JSON has types of its own, so its texts stay as they are.
+    public Value value(Bytes stored) {
+        return switch (path == null ? form : Form.STORED) {
+            case STORED -> new Value.Text(stored);
+            case NUMBER -> Value.of(stored.number().orElse(Double.NaN));
+            case LOWER_CASE -> Value.of(Words.lower(Words.text(stored)));
+        };
+    }
 }

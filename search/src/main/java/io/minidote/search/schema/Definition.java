@@ -26,6 +26,7 @@ public final class Definition {
     private final SortedSet<String> options = new TreeSet<>();
     private final long hash;
     private boolean isJson;
+    private boolean skipsInitialScan;
     private List<Bytes> prefixes = List.of();
     private Language language = Language.ENGLISH;
     private double score = 1;
@@ -67,6 +68,8 @@ public final class Definition {
                         new TreeSet<>(stopWords),
                         attributes.stream().map(Attribute::canonical).toList());
         hash = Bytes.of(canonical.toString()).hash(0);
+        // Shards of earlier releases compare the hash, so it has the stop words as they were given.
+        stopWords = stopWords.stream().map(Words::fold).collect(Collectors.toUnmodifiableSet());
     }
 
     /// @throws SearchException if the words are wrong, or have an option that is not supported
@@ -108,7 +111,7 @@ public final class Definition {
                                     .map(word -> Words.lower(Words.text(word)))
                                     .collect(Collectors.toUnmodifiableSet());
             case "MAXTEXTFIELDS", "NOOFFSETS", "NOHL", "NOFREQS", "NOFIELDS" -> options.add(option);
-            case "SKIPINITIALSCAN" -> {}
+            case "SKIPINITIALSCAN" -> skipsInitialScan = true;
             case "TEMPORARY" -> in.number(option);
             case "INDEXALL" -> in.word(option);
             case "FILTER", "PAYLOAD_FIELD" ->
@@ -148,6 +151,15 @@ public final class Definition {
 
     public boolean isJson() {
         return isJson;
+    }
+
+    /// Whether Redis would leave out the keys that are older than the index.
+    public boolean skipsInitialScan() {
+        return skipsInitialScan;
+    }
+
+    public boolean hasVectors() {
+        return attributes.stream().anyMatch(field -> field.vectors() != null);
     }
 
     public List<Bytes> prefixes() {

@@ -8,6 +8,7 @@ import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.JsonDocument;
+import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
@@ -17,6 +18,7 @@ import io.minidote.crdt.json.path.DocumentError;
 import io.minidote.crdt.json.path.JsonPath;
 import io.minidote.crdt.json.path.Match;
 import io.minidote.json.JsonValue;
+import io.minidote.replica.Writing;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
 import java.util.List;
@@ -49,17 +51,45 @@ public final class Source {
     private final RecursiveResetMap hash;
     private final @Nullable JsonValue root;
 
-    private Source(Definition definition, Bytes key, Slot slot, HybridTime time) {
+    private Source(
+            Definition definition,
+            Bytes key,
+            Slot slot,
+            HybridTime time,
+            RecursiveResetMap hash,
+            @Nullable JsonValue root) {
         this.definition = definition;
         this.key = key;
         this.slot = slot;
         this.time = time;
-        hash = slot.get(RecursiveResetMap.TYPE, time);
-        root = definition.isJson() ? slot.get(JsonDocument.TYPE, time).root() : null;
+        this.hash = hash;
+        this.root = root;
     }
 
     public static Source in(View view, Bytes bucket, Bytes key, Definition definition) {
-        return new Source(definition, key, view.objects().slot(bucket, key), view.time());
+        var slot = view.objects().slot(bucket, key);
+        var time = view.time();
+        return new Source(
+                definition,
+                key,
+                slot,
+                time,
+                slot.get(RecursiveResetMap.TYPE, time),
+                definition.isJson() ? slot.get(JsonDocument.TYPE, time).root() : null);
+    }
+
+    /// Only the content of a key in a transaction, without its expiry and its other types.
+    public static Source contentIn(
+            Writing writing, Bytes bucket, Bytes key, Definition definition) {
+        return new Source(
+                definition,
+                key,
+                Slot.EMPTY,
+                writing.time(),
+                writing.read(new Key<>(bucket, key, RecursiveResetMap.TYPE)),
+                definition.isJson()
+                        ? writing.read(new Key<>(bucket, key, JsonDocument.TYPE)).root()
+                        : null);
     }
 
     public Bytes key() {
@@ -116,11 +146,7 @@ public final class Source {
         }
         var stored = definition.isJson() ? null : field(column.identifier());
         if (stored != null) {
-            return switch (column.form()) {
-                case STORED -> new Value.Text(stored);
-                case NUMBER -> Value.of(stored.number().orElse(Double.NaN));
-                case LOWER_CASE -> Value.of(Words.lower(Words.text(stored)));
-            };
+            return column.value(stored);
         }
         return column.identifier().equals(Column.KEY) ? new Value.Text(key) : null;
     }

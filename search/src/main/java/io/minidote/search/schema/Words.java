@@ -3,6 +3,7 @@ package io.minidote.search.schema;
 import io.minidote.base.Bytes;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
+import java.text.Normalizer;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,21 @@ public final class Words {
 
     /// Malformed bytes become characters for private use, so that different values stay different.
     private static final int MALFORMED = 0xF700;
+
+    /// The time to normalize a word can grow with the square of its length.
+    private static final int LONGEST_NORMALIZED = 1_024;
+
+    /// The part that a character plays in a text.
+    private enum Role {
+        LETTER,
+        /// Belongs to the letter before it.
+        MARK,
+        /// A word of its own, such as an emoji.
+        SYMBOL,
+        /// Ignored, such as a soft hyphen.
+        INVISIBLE,
+        SEPARATOR
+    }
 
     private Words() {}
 
@@ -55,6 +71,57 @@ public final class Words {
         return lower.toString();
     }
 
+    /// The indexed spelling of a word: in NFKC and lower case, without invisible characters.
+    public static String fold(String word) {
+        if (isAscii(word) || word.length() > LONGEST_NORMALIZED) {
+            return lower(word);
+        }
+        var visible = new StringBuilder(word.length());
+        word.codePoints().filter(c -> role(c) != Role.INVISIBLE).forEach(visible::appendCodePoint);
+        return lower(
+                Normalizer.normalize(visible.isEmpty() ? word : visible, Normalizer.Form.NFKC));
+    }
+
+    public static boolean isAscii(String text) {
+        for (var i = 0; i < text.length(); i++) {
+            if (text.charAt(i) > 127) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static Role role(int c) {
+        if (c < 128) {
+            return isLetter((char) c) ? Role.LETTER : Role.SEPARATOR;
+        }
+        if (c == 0x200B || c == 0x02BC || c == 0x2212) { // zero-width space, apostrophe, minus
+            return Role.SEPARATOR;
+        }
+        if (c >= 0xFE00 && c <= 0xFE0F || c >= 0xE0100 && c <= 0xE01EF) { // variation selectors
+            return Role.INVISIBLE;
+        }
+        if (c >= 0xFF01 && c <= 0xFF5E) { // ASCII in full width
+            return role(c - 0xFF01 + '!');
+        }
+        return switch (Character.getType(c)) {
+            case Character.FORMAT -> Role.INVISIBLE;
+            case Character.NON_SPACING_MARK,
+                    Character.COMBINING_SPACING_MARK,
+                    Character.ENCLOSING_MARK ->
+                    Role.MARK;
+            case Character.OTHER_SYMBOL, Character.CURRENCY_SYMBOL, Character.MATH_SYMBOL ->
+                    Role.SYMBOL;
+            case Character.LETTER_NUMBER,
+                    Character.OTHER_NUMBER,
+                    Character.PRIVATE_USE,
+                    Character.UNASSIGNED ->
+                    Role.LETTER;
+            default -> Character.isLetterOrDigit(c) ? Role.LETTER : Role.SEPARATOR;
+        };
+    }
+
+    /// Whether the syntax of queries allows it in a name, tag or word without an escape.
     public static boolean isLetter(char c) {
         return c > 127 || c == '_' || Character.isLetterOrDigit(c);
     }
@@ -86,7 +153,7 @@ public final class Words {
         return plain.toString();
     }
 
-    /// The words of a text in lower case, one at a time.
+    /// The [folded][#fold] words of a text, one at a time.
     public static final class Splitter {
 
         private final String text;
@@ -102,16 +169,39 @@ public final class Words {
         public @Nullable String next() {
             while (at < text.length()) {
                 var from = at;
-                var to = end(text, from);
-                at = to + 1;
-                if (to > from) {
-                    var word = lower(unescape(text.substring(from, to)));
+                var first = advance();
+                if (first == Role.LETTER) {
+                    skipRestOfWord();
+                }
+                if (first == Role.LETTER || first == Role.SYMBOL) {
+                    var word = fold(unescape(text.substring(from, at)));
                     if (!stopWords.contains(word)) {
                         return word;
                     }
                 }
             }
             return null;
+        }
+
+        private void skipRestOfWord() {
+            while (at < text.length()) {
+                var end = at;
+                var role = advance();
+                if (role == Role.SEPARATOR || role == Role.SYMBOL) {
+                    at = end;
+                    return;
+                }
+            }
+        }
+
+        private Role advance() {
+            if (escapes(text, at)) {
+                at += 2;
+                return Role.LETTER;
+            }
+            var c = text.codePointAt(at);
+            at += Character.charCount(c);
+            return role(c);
         }
     }
 }

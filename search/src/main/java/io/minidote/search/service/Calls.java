@@ -92,9 +92,11 @@ final class Calls {
     /// Asks all other shards at the same time.
     List<CompletableFuture<Bytes>> askOthers(ShardMessage message) {
         var bytes = message.encode();
-        return otherShards().stream()
-                .map(shard -> CompletableFuture.supplyAsync(() -> call(shard, bytes), WAITING))
-                .toList();
+        return otherShards().stream().map(shard -> ask(shard, bytes)).toList();
+    }
+
+    CompletableFuture<Bytes> ask(Shard shard, Bytes message) {
+        return CompletableFuture.supplyAsync(() -> call(shard, message), WAITING);
     }
 
     /// Names the definitions of an index or alias at this shard and at the asking one.

@@ -1,9 +1,8 @@
 package io.minidote.search.service;
 
-import io.minidote.search.aggregate.Aggregation;
-import io.minidote.search.query.Effort;
 import io.minidote.search.query.Page;
 import io.minidote.search.query.Row;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.SearchException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -11,110 +10,261 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// The unread rows of aggregations. All rows of a cursor come from the view of its first reply.
 public final class Cursors {
 
     public static final int MOST = 128;
 
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    /// Streamed cursors end when updates have waited for memory for this number of ticks.
+    private static final int PAUSED_TICKS = 10;
+
     /// @param cursor 0 after the last rows
     public record Portion(Page page, long cursor) {}
 
-    private record Cursor(
-            Object owner,
-            Deque<Row> rows,
-            long total,
-            int count,
-            Duration idle,
-            long used,
-            Effort memory) {}
+    /// The rows of one cursor. For one thread at a time.
+    interface Rows {
+        Page read(int count, Executor workers);
 
-    private final Map<Long, Cursor> open = new HashMap<>();
-    private final AtomicLong freeMemory;
+        /// As in Redis, a client's cursor ends with the first reply that is not full.
+        boolean hasEnded();
 
-    Cursors(AtomicLong freeMemory) {
-        this.freeMemory = freeMemory;
+        /// The bytes that it keeps until the next read.
+        long memory();
+
+        void close();
     }
 
+    /// A result that was computed as a whole.
+    static final class StoredRows implements Rows {
+        private final Deque<Row> rows;
+        private final long total;
+        private final SearchBudget budget;
+        private boolean hasEnded;
+
+        /// @param budget is closed with these rows
+        StoredRows(Page page, SearchBudget budget) {
+            rows = new ArrayDeque<>(page.rows());
+            total = page.total();
+            this.budget = budget;
+            budget.hold(rows.stream().mapToLong(Row::weight).sum() - budget.trim());
+        }
+
+        @Override
+        public Page read(int count, Executor workers) {
+            var page = new Page(total, new ArrayList<>());
+            while (page.rows().size() < count && !rows.isEmpty()) {
+                budget.hold(-rows.element().weight());
+                page.rows().add(rows.remove());
+            }
+            hasEnded = page.rows().size() < count;
+            return page;
+        }
+
+        @Override
+        public boolean hasEnded() {
+            return hasEnded;
+        }
+
+        @Override
+        public long memory() {
+            return budget.trim();
+        }
+
+        @Override
+        public void close() {
+            budget.close();
+        }
+    }
+
+    private static final class Cursor {
+        final Object owner;
+        final Duration idle;
+
+        /// Null after a lack of memory has ended it.
+        @Nullable Rows rows;
+
+        long id;
+        int count;
+        long position;
+        long memory;
+        long used;
+
+        /// Whether a read has it. That read alone may then use or close its rows.
+        boolean isBusy = true;
+
+        Cursor(Object owner, Rows rows, int count, Duration idle) {
+            this.owner = owner;
+            this.rows = rows;
+            this.count = count;
+            this.idle = idle;
+        }
+
+        void release() {
+            var open = rows;
+            rows = null;
+            memory = 0;
+            if (open != null) {
+                open.close();
+            }
+        }
+    }
+
+    private final Map<Long, Cursor> open = new HashMap<>();
+    private final long room;
+    private final Executor workers;
+    private final BooleanSupplier lacksMemory;
+    private boolean isWatched;
+    private int pausedTicks;
+
+    /// @param room the memory for all cursors between their reads
+    /// @param lacksMemory whether updates wait for memory, which the views of cursors may hold
+    Cursors(long room, Executor workers, BooleanSupplier lacksMemory) {
+        this.room = room;
+        this.workers = workers;
+        this.lacksMemory = lacksMemory;
+    }
+
+    /// Reads the first rows. From now on, this class closes `rows`.
+    ///
     /// @param owner only an equal one can use the cursor
-    public synchronized Portion open(Object owner, Page page, Aggregation request) {
-        if (page.rows().size() < request.cursorCount()) {
-            return new Portion(page, 0);
-        }
-        if (size() >= MOST) {
-            throw new SearchException(
-                    SearchException.Reason.LIMIT,
-                    "Too many cursors allocated: a node has at most " + MOST);
-        }
-        var memory = new Effort(freeMemory);
-        try {
-            page.rows().forEach(row -> memory.hold(row.weight()));
-        } catch (SearchException tooLarge) {
-            memory.close();
-            throw tooLarge;
-        }
-        var id =
-                ThreadLocalRandom.current()
-                        .longs(1, Integer.MAX_VALUE)
-                        .filter(each -> !open.containsKey(each))
-                        .findFirst()
-                        .orElseThrow();
-        return next(
-                id,
-                new Cursor(
-                        owner,
-                        new ArrayDeque<>(page.rows()),
-                        page.total(),
-                        request.cursorCount(),
-                        request.cursorIdle(),
-                        0,
-                        memory),
-                0);
+    Portion open(Object owner, Rows rows, int count, Duration idle) {
+        return next(new Cursor(owner, rows, count, idle), count, workers);
     }
 
     /// @param count 0 for that of the previous read
-    public synchronized Portion read(Object owner, long id, int count) {
-        return next(id, take(owner, id, "Cursor not found, id: " + id), count);
+    /// @param mayWait false if the calling thread must not wait for other threads or shards
+    public Portion read(Object owner, long id, int count, boolean mayWait) {
+        var cursor = take(owner, id, "Cursor not found, id: " + id);
+        if (!mayWait && cursor.rows instanceof StreamedRows streamed && streamed.needsShards()) {
+            keep(cursor, cursor.memory);
+            throw SearchException.invalid(
+                    "This cursor reads other shards; send FT.CURSOR READ outside of scripts and transactions");
+        }
+        cursor.count = count > 0 ? count : cursor.count;
+        return next(cursor, cursor.count, mayWait ? workers : Runnable::run);
     }
 
-    public synchronized void delete(Object owner, long id) {
-        take(owner, id, "Cursor does not exist").memory.close();
+    /// Continues the cursor of another shard's node.
+    Portion answer(Object owner, ShardMessage.Next request) {
+        var lost = "Cursor not found at another shard; repeat the aggregation";
+        var cursor = take(owner, request.cursor(), lost);
+        if (request.step() == ShardMessage.Next.Step.DELETE
+                || request.position() != cursor.position) {
+            drop(cursor);
+            throw SearchException.invalid(lost);
+        }
+        return next(
+                cursor, request.step() == ShardMessage.Next.Step.READ ? cursor.count : 0, workers);
     }
 
-    private Cursor take(Object owner, long id, String unknown) {
+    public void delete(Object owner, long id) {
+        drop(take(owner, id, "Cursor does not exist"));
+    }
+
+    private synchronized Cursor take(Object owner, long id, String unknown) {
         dropIdle();
         var cursor = open.get(id);
         if (cursor == null || !cursor.owner.equals(owner)) {
             throw SearchException.invalid(unknown);
         }
-        open.remove(id);
+        if (cursor.isBusy) {
+            throw SearchException.invalid("Cursor is being read by another request, id: %s", id);
+        }
+        cursor.isBusy = true;
         return cursor;
     }
 
-    /// As in Redis, a cursor ends with the first reply that is not full.
-    private Portion next(long id, Cursor cursor, int wanted) {
-        var count = wanted > 0 ? wanted : cursor.count;
-        var page = new Page(cursor.total, new ArrayList<>());
-        while (page.rows().size() < count && !cursor.rows.isEmpty()) {
-            page.rows().add(cursor.rows.remove());
+    /// A failed read ends the cursor, so that no client continues after a gap.
+    private Portion next(Cursor cursor, int count, Executor threads) {
+        var isKept = false;
+        try {
+            var rows = cursor.rows;
+            if (rows == null) {
+                throw new SearchException(
+                        SearchException.Reason.LIMIT,
+                        "The cursor was closed, because updates needed the memory of its old data; repeat the aggregation");
+            }
+            var page = rows.read(count, threads);
+            if (rows.hasEnded()) {
+                return new Portion(page, 0);
+            }
+            cursor.position += page.rows().size();
+            keep(cursor, rows.memory());
+            isKept = true;
+            return new Portion(page, cursor.id);
+        } finally {
+            if (!isKept) {
+                drop(cursor);
+            }
         }
-        if (page.rows().size() < count) {
-            cursor.memory.close();
-            return new Portion(page, 0);
+    }
+
+    private synchronized void keep(Cursor cursor, long memory) {
+        if (cursor.id == 0) {
+            admit(cursor, memory);
         }
-        open.put(
-                id,
-                new Cursor(
-                        cursor.owner,
-                        cursor.rows,
-                        cursor.total,
-                        count,
-                        cursor.idle,
-                        System.nanoTime(),
-                        cursor.memory));
-        return new Portion(page, id);
+        cursor.memory = memory;
+        cursor.used = System.nanoTime();
+        cursor.isBusy = false;
+        releaseViews();
+    }
+
+    private void admit(Cursor cursor, long memory) {
+        if (size() >= MOST) {
+            throw new SearchException(
+                    SearchException.Reason.LIMIT,
+                    "Too many cursors allocated: a node has at most " + MOST);
+        }
+        if (memory + open.values().stream().mapToLong(each -> each.memory).sum() > room) {
+            throw new SearchException(
+                    SearchException.Reason.LIMIT,
+                    "The open cursors exceed their part of search.memory; delete some, leave out SORTBY, or raise the setting");
+        }
+        cursor.id =
+                ThreadLocalRandom.current()
+                        .longs(1, Integer.MAX_VALUE)
+                        .filter(each -> !open.containsKey(each))
+                        .findFirst()
+                        .orElseThrow();
+        open.put(cursor.id, cursor);
+        if (!isWatched) {
+            isWatched = true;
+            Calls.WAITING.execute(() -> {
+                do {
+                    LockSupport.parkNanos(TICK.toNanos());
+                } while (tick());
+            });
+        }
+    }
+
+    /// @return whether cursors are left
+    private synchronized boolean tick() {
+        isWatched = size() > 0;
+        pausedTicks = isWatched && lacksMemory.getAsBoolean() ? pausedTicks + 1 : 0;
+        releaseViews();
+        return isWatched;
+    }
+
+    private void releaseViews() {
+        if (pausedTicks >= PAUSED_TICKS) {
+            open.values().stream()
+                    .filter(cursor -> !cursor.isBusy && cursor.rows instanceof StreamedRows)
+                    .forEach(Cursor::release);
+        }
+    }
+
+    private synchronized void drop(Cursor cursor) {
+        open.remove(cursor.id);
+        cursor.release();
     }
 
     public synchronized int size() {
@@ -122,13 +272,18 @@ public final class Cursors {
         return open.size();
     }
 
-    synchronized void dropIdle() {
-        for (var each = open.values().iterator(); each.hasNext(); ) {
-            var cursor = each.next();
-            if (System.nanoTime() - cursor.used > cursor.idle.toNanos()) {
-                cursor.memory.close();
-                each.remove();
-            }
-        }
+    private void dropIdle() {
+        dropIf(cursor -> System.nanoTime() - cursor.used > cursor.idle.toNanos());
+    }
+
+    synchronized void close() {
+        dropIf(_ -> true);
+    }
+
+    private void dropIf(Predicate<Cursor> condition) {
+        open.values().stream()
+                .filter(cursor -> !cursor.isBusy && condition.test(cursor))
+                .toList()
+                .forEach(this::drop);
     }
 }

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.Prepared;
 import io.minidote.replica.Writing;
+import io.minidote.search.index.KeyDocument;
 import io.minidote.search.schema.Arguments;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.SearchException;
@@ -120,12 +121,15 @@ public record IndexEdit(Kind kind, Bytes bucket, Bytes name, List<Bytes> words) 
 
     private void drop(Writing writing, Target target, Author author) {
         if (kind == Kind.DROP_WITH_KEYS) {
+            requireKnownKeys(target);
             var keys = new ArrayList<Bytes>();
             var place = 0L;
             do {
                 place = documents(writing.bucket(bucket), target.definition, place, keys);
             } while (place != 0);
-            keys.forEach(key -> author.delete(writing, bucket, key));
+            keys.stream()
+                    .filter(key -> KeyDocument.isIndexed(writing, bucket, key, target.definition))
+                    .forEach(key -> author.delete(writing, bucket, key));
         }
         for (var each : StoredIndex.all(writing.bucket(StoredIndex.BUCKET))) {
             if (each.isAlias()
@@ -135,6 +139,14 @@ public record IndexEdit(Kind kind, Bytes bucket, Bytes name, List<Bytes> words) 
             }
         }
         remove(writing, target.place);
+    }
+
+    /// Refuses a deletion that could include keys which Redis keeps.
+    void requireKnownKeys(Target target) {
+        if (kind == Kind.DROP_WITH_KEYS && target.definition.skipsInitialScan()) {
+            throw SearchException.invalid(
+                    "The index has SKIPINITIALSCAN, so Redis would keep the keys that are older than it, and Minidote can't tell these from newer ones; use FT.DROPINDEX without DD, and delete the keys yourself");
+        }
     }
 
     /// Adds the next keys of an index, and returns the place to continue at.

@@ -6,11 +6,11 @@ import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.node.Node;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
+import io.minidote.search.index.KeyDocument;
 import io.minidote.search.index.Visibility;
-import io.minidote.search.query.Effort;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.SearchException;
-import io.minidote.search.schema.Source;
 import io.minidote.shard.Shard;
 import io.minidote.state.StoredIndex;
 import java.util.ArrayList;
@@ -28,15 +28,16 @@ record IndexEdits(Node node, Calls calls) {
 
     /// @throws SearchException if it was refused, if no shard needed it, or if a shard has failed
     VectorClock everywhere(
-            IndexEdit edit, SearchCaller caller, IndexEdit.Author author, Effort effort) {
+            IndexEdit edit, SearchCaller caller, IndexEdit.Author author, SearchBudget budget) {
         var stored = published();
         var present = edit.find(stored, edit.name());
         var sender =
                 new ShardMessage.Sender(
                         caller, present.map(index -> index.definition().words()).orElse(List.of()));
+        present.ifPresent(edit::requireKnownKeys);
         if (!calls.otherShards().isEmpty() && present.filter(edit::contradicts).isEmpty()) {
             edit.requireRights(stored, author);
-            checkOthers(new ShardMessage.Change(edit, true, sender), author, effort);
+            checkOthers(new ShardMessage.Change(edit, true, sender), author, budget);
         }
         var clock = node.view().clock();
         SearchException needless = null;
@@ -50,7 +51,7 @@ record IndexEdits(Node node, Calls calls) {
         }
         for (var reply : calls.askOthers(new ShardMessage.Change(edit, false, sender))) {
             try {
-                var _ = ShardMessage.page(Calls.join(reply), effort);
+                var _ = ShardMessage.page(Calls.join(reply), budget);
                 needless = null;
             } catch (SearchException refused) {
                 if (refused.reason() != edit.reasonOfRepetition()) {
@@ -66,17 +67,18 @@ record IndexEdits(Node node, Calls calls) {
 
     /// An unreachable shard prevents only the deletion of keys. It checks other edits when they
     /// reach it.
-    private void checkOthers(ShardMessage.Change check, IndexEdit.Author author, Effort effort) {
+    private void checkOthers(
+            ShardMessage.Change check, IndexEdit.Author author, SearchBudget budget) {
         var kind = check.edit().kind();
         var deletes = kind == IndexEdit.Kind.DROP_WITH_KEYS;
         var replies = calls.askOthers(check).iterator();
         for (var shard : calls.otherShards()) {
             try {
-                var _ = ShardMessage.page(Calls.join(replies.next()), effort);
+                var _ = ShardMessage.page(Calls.join(replies.next()), budget);
             } catch (SearchException refused) {
                 if (refused.getMessage().equals(ShardMessage.UNKNOWN_VERSION)) {
                     if (deletes || (kind == IndexEdit.Kind.DROP && !author.mayWrite(Bytes.EMPTY))) {
-                        requireSameIndex(shard, check, effort);
+                        requireSameIndex(shard, check, budget);
                     }
                 } else if (deletes || refused.reason() != SearchException.Reason.NOT_READY) {
                     throw refused;
@@ -86,7 +88,7 @@ record IndexEdits(Node node, Calls calls) {
     }
 
     /// A shard of release 4b7549be compares definitions only for a lookup.
-    private void requireSameIndex(Shard shard, ShardMessage.Change check, Effort effort) {
+    private void requireSameIndex(Shard shard, ShardMessage.Change check, SearchBudget budget) {
         var sender = check.sender();
         if (!sender.definition().isEmpty()) {
             var info =
@@ -99,8 +101,11 @@ record IndexEdits(Node node, Calls calls) {
                             "");
             var read =
                     new ShardMessage.Read(
-                            info, Definition.parse(sender.definition()).hash(), sender);
-            var _ = ShardMessage.page(calls.call(shard, read.encode()), effort);
+                            info,
+                            Definition.parse(sender.definition()).hash(),
+                            sender,
+                            ShardMessage.Form.ROWS);
+            var _ = ShardMessage.page(calls.call(shard, read.encode()), budget);
         }
     }
 
@@ -122,6 +127,7 @@ record IndexEdits(Node node, Calls calls) {
         if (difference.isPresent()) {
             throw new SearchException(SearchException.Reason.INVALID, difference.get());
         }
+        edit.find(stored, edit.name()).ifPresent(edit::requireKnownKeys);
         if (!change.isCheck()) {
             var _ = here(edit, stored, author);
         }
@@ -201,8 +207,8 @@ record IndexEdits(Node node, Calls calls) {
                         update(writing ->
                                 part.stream()
                                         .filter(key ->
-                                                Source.isShown(
-                                                        definition, writing.types(bucket, key)))
+                                                KeyDocument.isIndexed(
+                                                        writing, bucket, key, definition))
                                         .forEach(key -> author.delete(writing, bucket, key)));
             }
         } while (place != 0);

@@ -3,6 +3,7 @@ package io.minidote.search.service;
 import io.minidote.base.Bytes;
 import io.minidote.search.aggregate.Aggregation;
 import io.minidote.search.index.Visibility;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.query.SearchRequest;
 import io.minidote.search.schema.Arguments;
 import io.minidote.search.schema.Attribute;
@@ -42,10 +43,10 @@ public record Lookup(
     }
 
     /// @throws SearchException if the words are wrong
-    Plan plan(Definition definition) {
+    Plan plan(Definition definition, SearchBudget budget) {
         return switch (kind) {
-            case SEARCH -> new Plan.Find(new SearchRequest(definition, words));
-            case AGGREGATE -> new Plan.Aggregate(new Aggregation(definition, words));
+            case SEARCH -> new Plan.Find(new SearchRequest(definition, words, budget));
+            case AGGREGATE -> new Plan.Aggregate(new Aggregation(definition, words, budget));
             case INFO -> new Plan.Count();
             case TAGVALS -> {
                 var field = definition.attribute(new Arguments(words).word("FT.TAGVALS"));

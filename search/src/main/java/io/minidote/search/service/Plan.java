@@ -3,9 +3,9 @@ package io.minidote.search.service;
 import io.minidote.base.Bytes;
 import io.minidote.search.aggregate.Aggregation;
 import io.minidote.search.index.Searcher;
-import io.minidote.search.query.Effort;
 import io.minidote.search.query.Page;
 import io.minidote.search.query.Row;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.query.SearchRequest;
 import io.minidote.search.query.Selection;
 import io.minidote.search.schema.Attribute;
@@ -19,16 +19,21 @@ import java.util.stream.Stream;
 /// A parsed [Lookup]. With shards, each computes a part, and the asked node merges the parts.
 public sealed interface Plan {
 
-    Page part(Searcher searcher, Effort effort) throws IOException;
+    Page part(Searcher searcher, SearchBudget budget) throws IOException;
+
+    /// The part in a smaller form that release 4b7549be can't merge.
+    default Page reducedPart(Searcher searcher, SearchBudget budget) throws IOException {
+        return part(searcher, budget);
+    }
 
     /// @param parts the rows and the totals of all parts
-    default Page merge(Page parts, Effort effort) {
+    default Page merge(Page parts, SearchBudget budget) {
         return parts;
     }
 
     /// The result without shards.
-    default Page whole(Searcher searcher, Effort effort) throws IOException {
-        return part(searcher, effort);
+    default Page whole(Searcher searcher, SearchBudget budget) throws IOException {
+        return part(searcher, budget);
     }
 
     /// Empty for `search.timeout`, and zero for no limit.
@@ -46,12 +51,12 @@ public sealed interface Plan {
 
     record Find(SearchRequest request) implements Plan {
         @Override
-        public Page whole(Searcher searcher, Effort effort) throws IOException {
+        public Page whole(Searcher searcher, SearchBudget budget) throws IOException {
             return searcher.search(request, request.offset(), request.count());
         }
 
         @Override
-        public Page part(Searcher searcher, Effort effort) throws IOException {
+        public Page part(Searcher searcher, SearchBudget budget) throws IOException {
             var nearest = request.selection().nearest();
             return searcher.search(
                     request,
@@ -60,7 +65,7 @@ public sealed interface Plan {
         }
 
         @Override
-        public Page merge(Page parts, Effort effort) {
+        public Page merge(Page parts, SearchBudget budget) {
             var all = nearest(request.selection(), parts);
             return new Page(all.total(), all.rows().stream().sorted(request.order()).toList())
                     .slice(request.offset(), request.count());
@@ -74,32 +79,40 @@ public sealed interface Plan {
 
     record Aggregate(Aggregation request) implements Plan {
         @Override
-        public Page whole(Searcher searcher, Effort effort) {
-            return request.run(first -> searcher.feed(request, first), effort);
+        public Page whole(Searcher searcher, SearchBudget budget) throws IOException {
+            var pipeline = request.start(false, budget);
+            return pipeline.finish(searcher.feed(request, pipeline));
         }
 
         @Override
-        public Page part(Searcher searcher, Effort effort) {
+        public Page reducedPart(Searcher searcher, SearchBudget budget) throws IOException {
+            if (!request.isDivisible()) {
+                return part(searcher, budget);
+            }
+            var pipeline = request.start(false, budget);
+            return new Page(searcher.feed(request, pipeline), pipeline.partialGroups());
+        }
+
+        @Override
+        public Page part(Searcher searcher, SearchBudget budget) {
             var rows = new ArrayList<Row>();
             return new Page(
                     searcher.feed(
                             request,
+                            true,
                             row -> {
-                                effort.hold(row.weight());
+                                budget.hold(row.weight());
                                 rows.add(row);
                             }),
                     rows);
         }
 
         @Override
-        public Page merge(Page parts, Effort effort) {
+        public Page merge(Page parts, SearchBudget budget) {
             var all = nearest(request.selection(), parts);
-            return request.run(
-                    first -> {
-                        all.rows().forEach(first);
-                        return all.total();
-                    },
-                    effort);
+            var pipeline = request.start(false, budget);
+            all.rows().forEach(pipeline::add);
+            return pipeline.finish(all.total());
         }
 
         @Override
@@ -111,12 +124,12 @@ public sealed interface Plan {
     /// Its rows have the tags as their keys.
     record Tags(Attribute field) implements Plan {
         @Override
-        public Page part(Searcher searcher, Effort effort) throws IOException {
+        public Page part(Searcher searcher, SearchBudget budget) throws IOException {
             return page(searcher.tags(field).stream());
         }
 
         @Override
-        public Page merge(Page parts, Effort effort) {
+        public Page merge(Page parts, SearchBudget budget) {
             return page(parts.rows().stream().map(Row::key).sorted().distinct());
         }
 
@@ -128,11 +141,11 @@ public sealed interface Plan {
         }
     }
 
-    /// See [Census].
+    /// See [IndexCounts].
     record Count() implements Plan {
         @Override
-        public Page part(Searcher searcher, Effort effort) throws IOException {
-            return new Census(searcher.counts(), 1).page();
+        public Page part(Searcher searcher, SearchBudget budget) throws IOException {
+            return new IndexCounts(searcher.counts(), 1).page();
         }
     }
 }

@@ -4,14 +4,17 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SessionToken;
+import io.minidote.memory.MemoryGuard;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
+import io.minidote.search.index.GraphMemory;
 import io.minidote.search.index.IndexStatus;
 import io.minidote.search.index.IndexView;
 import io.minidote.search.index.Indexer;
 import io.minidote.search.index.Indexes;
-import io.minidote.search.query.Effort;
+import io.minidote.search.index.Searcher;
 import io.minidote.search.query.Page;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.SearchException;
 import io.minidote.state.Bucket;
 import io.minidote.state.StoredIndex;
@@ -37,6 +40,9 @@ public final class SearchService implements AutoCloseable {
 
     private static final Map<Node, SearchService> OF_NODES = new ConcurrentHashMap<>();
 
+    /// The folder of the index files in a data directory.
+    public static final String FOLDER = "search";
+
     /// A search waits this long for its index.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -49,7 +55,8 @@ public final class SearchService implements AutoCloseable {
     /// FT.INFO waits for an index on this number of keys, and reports the progress of a larger one.
     private static final int FEW_KEYS = 2_000;
 
-    public record Result(Plan plan, Page page) {}
+    /// @param cursor has further rows; 0 for none
+    public record Result(Plan plan, Page page, long cursor) {}
 
     private final Node node;
     private final Indexes indexes;
@@ -57,7 +64,7 @@ public final class SearchService implements AutoCloseable {
     private final Calls calls;
     private final AtomicLong freeMemory;
     private final Cursors cursors;
-    private final Duration timeout;
+    private volatile Supplier<Duration> timeout;
     private final ThreadPoolExecutor workers;
 
     private SearchService(Node node) {
@@ -65,12 +72,18 @@ public final class SearchService implements AutoCloseable {
         var configuration = node.configuration();
         var memory =
                 configuration.get(Setting.SEARCH_MEMORY).bytes(configuration.memoryPlan().base());
-        timeout = configuration.get(Setting.SEARCH_TIMEOUT);
-        indexes = new Indexes(node.journal()::take, node::now, memory / 2);
-        indexer = new Indexer(indexes, node.folder().map(folder -> folder.resolve("search")));
+        var configured = configuration.get(Setting.SEARCH_TIMEOUT);
+        timeout = () -> configured;
+        indexes =
+                new Indexes(
+                        node.journal()::take,
+                        node::now,
+                        memory / 2,
+                        new GraphMemory(memory, () -> freeHeap(node)));
+        indexer = new Indexer(indexes, node.folder().map(folder -> folder.resolve(FOLDER)));
         calls = new Calls(node);
         freeMemory = new AtomicLong(memory / 2);
-        cursors = new Cursors(freeMemory);
+
         var threads = Math.max(2, Runtime.getRuntime().availableProcessors());
         workers =
                 new ThreadPoolExecutor(
@@ -81,6 +94,21 @@ public final class SearchService implements AutoCloseable {
                         new LinkedBlockingQueue<>(),
                         Thread.ofPlatform().daemon().name("minidote-search-", 0).factory());
         workers.allowCoreThreadTimeOut(true);
+        // A quarter of the memory for results stays free for searches.
+        cursors = new Cursors(memory / 8 * 3, workers, () -> node.memoryGuard().isPaused());
+    }
+
+    /// The heap that can be taken before updates have to wait. Only a server measures it.
+    private static long freeHeap(Node node) {
+        var aim = node.configuration().memoryPlan().aim();
+        return node.memoryGuard()
+                .report(System.nanoTime())
+                .map(MemoryGuard.Report::use)
+                .map(use ->
+                        use.heapWithin(aim)
+                                - use.content()
+                                - MemoryGuard.freeHeap(Math.min(use.largestHeap(), aim)))
+                .orElse(Long.MAX_VALUE);
     }
 
     /// The service of a started node. It ends with the node, and has no thread without an index.
@@ -131,8 +159,8 @@ public final class SearchService implements AutoCloseable {
     }
 
     /// Counts results against `search.memory` until it is closed.
-    public Effort effort() {
-        return new Effort(freeMemory);
+    public SearchBudget budget() {
+        return new SearchBudget(freeMemory);
     }
 
     public Cursors cursors() {
@@ -140,7 +168,12 @@ public final class SearchService implements AutoCloseable {
     }
 
     public Duration timeout() {
-        return timeout;
+        return timeout.get();
+    }
+
+    /// Replaces the setting `search.timeout` by a value that may change; zero for no limit.
+    public void takeTimeoutFrom(Supplier<Duration> current) {
+        timeout = current;
     }
 
     /// Runs blocking methods for a caller that must not block.
@@ -158,8 +191,8 @@ public final class SearchService implements AutoCloseable {
 
     /// @return a clock that covers the edit at this shard
     public VectorClock edit(IndexEdit edit, SearchCaller caller, IndexEdit.Author author) {
-        try (var effort = new Effort(freeMemory)) {
-            return new IndexEdits(node, calls).everywhere(edit, caller, author, effort);
+        try (var budget = new SearchBudget(freeMemory)) {
+            return new IndexEdits(node, calls).everywhere(edit, caller, author, budget);
         }
     }
 
@@ -221,21 +254,22 @@ public final class SearchService implements AutoCloseable {
         if (!mayBeBrief(lookup)) {
             return null;
         }
-        var plan = lookup.plan(view.definition(lookup.index()));
-        if (!(plan instanceof Plan.Find(var request))
-                || request.selection().nearest() != null
-                || request.offset() + request.count() > FEW_RESULTS) {
-            return null;
-        }
-        try (var effort = new Effort(freeMemory)) {
-            effort.allow(BRIEF);
+        try (var budget = new SearchBudget(freeMemory)) {
+            var plan = lookup.plan(view.definition(lookup.index()), budget);
+            if (!(plan instanceof Plan.Find(var request))
+                    || request.selection().nearest() != null
+                    || request.offset() + request.count() > FEW_RESULTS) {
+                return null;
+            }
+            budget.allow(BRIEF);
             return new Result(
                     plan,
                     view.search(
                             lookup.index(),
                             lookup.user(),
-                            effort,
-                            searcher -> plan.whole(searcher, effort)));
+                            budget,
+                            searcher -> plan.whole(searcher, budget)),
+                    0);
         } catch (SearchException failed) {
             if (failed.reason() == SearchException.Reason.LIMIT) {
                 return null;
@@ -246,66 +280,95 @@ public final class SearchService implements AutoCloseable {
 
     /// Runs a lookup on this view, and on one view of each other shard.
     public Result run(IndexView view, Lookup lookup) {
-        cursors.dropIdle();
-        var definition = view.definition(lookup.index());
-        var plan = lookup.plan(definition);
-        try (var effort = new Effort(freeMemory)) {
-            if (calls.otherShards().isEmpty()) {
-                return new Result(plan, here(view, lookup, plan, true, effort));
+        return run(view, lookup, null);
+    }
+
+    /// @param owner of the cursor, if the lookup asks for one; null to get all rows
+    public Result run(IndexView view, Lookup lookup, @Nullable Object owner) {
+        try (var budget = budget()) {
+            var plan = lookup.plan(view.definition(lookup.index()), budget);
+            if (owner == null
+                    || !(plan instanceof Plan.Aggregate(var request))
+                    || request.cursorCount() == 0) {
+                return new Result(plan, everywhere(view, lookup, plan, budget), 0);
             }
-            var replies =
-                    calls.askOthers(
-                            new ShardMessage.Read(
-                                    lookup,
-                                    definition.hash(),
-                                    new ShardMessage.Sender(lookup.caller(), definition.words())));
-            var own = here(view, lookup, plan, false, effort);
-            var total = own.total();
-            var rows = new ArrayList<>(own.rows());
-            for (var reply : replies) {
-                var part = ShardMessage.page(Calls.join(reply), effort);
-                total += part.total();
-                rows.addAll(part.rows());
+            Cursors.Rows rows;
+            if (request.canStream()) {
+                var streamed =
+                        new StreamedRows(
+                                view, lookup, request, true, () -> timeOf(plan), budget.transfer());
+                var read = read(view, lookup, ShardMessage.Form.CURSOR);
+                calls.otherShards()
+                        .forEach(shard -> streamed.include(new ShardCursor(calls, shard, read)));
+                rows = streamed;
+            } else {
+                rows =
+                        new Cursors.StoredRows(
+                                everywhere(view, lookup, plan, budget), budget.transfer());
             }
-            var parts = new Page(total, rows);
-            return new Result(plan, work(plan, effort, () -> plan.merge(parts, effort)));
+            var first = cursors.open(owner, rows, request.cursorCount(), request.cursorIdle());
+            return new Result(plan, first.page(), first.cursor());
         }
     }
 
-    private Page here(IndexView view, Lookup lookup, Plan plan, boolean isWhole, Effort effort) {
+    private static ShardMessage.Read read(IndexView view, Lookup lookup, ShardMessage.Form form) {
+        var definition = view.definition(lookup.index());
+        return new ShardMessage.Read(
+                lookup,
+                definition.hash(),
+                new ShardMessage.Sender(lookup.caller(), definition.words()),
+                form);
+    }
+
+    private Page everywhere(IndexView view, Lookup lookup, Plan plan, SearchBudget budget) {
+        if (calls.otherShards().isEmpty()) {
+            return here(view, lookup, plan, budget, searcher -> plan.whole(searcher, budget));
+        }
+        var replies = calls.askOthers(read(view, lookup, ShardMessage.Form.PARTIAL_GROUPS));
+        var own = here(view, lookup, plan, budget, searcher -> plan.reducedPart(searcher, budget));
+        var total = own.total();
+        var rows = new ArrayList<>(own.rows());
+        for (var reply : replies) {
+            var part = ShardMessage.page(Calls.join(reply), budget);
+            total += part.total();
+            rows.addAll(part.rows());
+        }
+        var parts = new Page(total, rows);
+        return work(plan, budget, () -> plan.merge(parts, budget));
+    }
+
+    private Duration timeOf(Plan plan) {
+        return plan.timeout().orElseGet(timeout);
+    }
+
+    private Page here(
+            IndexView view,
+            Lookup lookup,
+            Plan plan,
+            SearchBudget budget,
+            IndexView.Reading<Page> reading) {
         var name = lookup.index();
         if (!view.has(name)) {
             var progress = indexes.status(name).map(IndexStatus::progress).orElse(0.0);
             return work(
                     plan,
-                    effort,
+                    budget,
                     () ->
-                            Census.byScan(
+                            IndexCounts.byScan(
                                             view.view(),
                                             name.bucket(),
                                             view.definition(name),
                                             Math.min(0.99, progress))
                                     .page());
         }
-        return work(
-                plan,
-                effort,
-                () ->
-                        view.search(
-                                name,
-                                lookup.user(),
-                                effort,
-                                searcher ->
-                                        isWhole
-                                                ? plan.whole(searcher, effort)
-                                                : plan.part(searcher, effort)));
+        return work(plan, budget, () -> view.search(name, lookup.user(), budget, reading));
     }
 
-    private Page work(Plan plan, Effort effort, Supplier<Page> task) {
+    private Page work(Plan plan, SearchBudget budget, Supplier<Page> task) {
         return Calls.join(
                 CompletableFuture.supplyAsync(
                         () -> {
-                            effort.allow(plan.timeout().orElse(timeout));
+                            budget.allow(timeOf(plan));
                             return task.get();
                         },
                         workers));
@@ -316,17 +379,24 @@ public final class SearchService implements AutoCloseable {
         return ShardMessage.reply(() ->
                 switch (ShardMessage.decode(message)) {
                     case ShardMessage.Read read -> part(read, rights);
+                    case ShardMessage.Next next -> cursors.answer(ownerOfPart(next, rights), next);
                     case ShardMessage.Change change -> {
                         new IndexEdits(node, calls)
                                 .answer(
                                         change,
                                         rights.author(change.sender().caller(), node.view()));
-                        yield new Page(0, List.of());
+                        yield new Cursors.Portion(new Page(0, List.of()), 0);
                     }
                 });
     }
 
-    private Page part(ShardMessage.Read read, SearchCaller.Rights rights) {
+    /// A cursor ends for its user when the user's patterns at this shard change.
+    private Object ownerOfPart(ShardMessage message, SearchCaller.Rights rights) {
+        var caller = message.sender().caller();
+        return List.of(caller, rights.visibility(caller, List.of(), node.view()).patterns());
+    }
+
+    private Cursors.Portion part(ShardMessage.Read read, SearchCaller.Rights rights) {
         var lookup = read.lookup();
         if (!lookup.token().isEmpty()) {
             if (!(SessionToken.parse(node.shards(), node.view().move(), lookup.token())
@@ -336,7 +406,7 @@ public final class SearchService implements AutoCloseable {
             calls.await(clock);
         }
         try (var view = open(List.of(lookup));
-                var effort = new Effort(freeMemory)) {
+                var budget = new SearchBudget(freeMemory)) {
             var keys = rights.visibility(lookup.caller(), lookup.user().patterns(), view.view());
             var own = view.knows(lookup.index()) ? view.definition(lookup.index()) : null;
             if (own == null || own.hash() != read.definition()) {
@@ -349,13 +419,41 @@ public final class SearchService implements AutoCloseable {
                                 + "; if that lasts, repeat its failed FT.CREATE or FT.ALTER, or "
                                 + IndexEdits.REPAIR);
             }
-            return here(view, lookup.limitedTo(keys), lookup.plan(own), false, effort);
+            var plan = lookup.plan(own, budget);
+            var limited = lookup.limitedTo(keys);
+            if (read.form() == ShardMessage.Form.CURSOR
+                    && plan instanceof Plan.Aggregate(var request)
+                    && request.canStream()) {
+                return cursors.open(
+                        ownerOfPart(read, rights),
+                        new StreamedRows(
+                                view,
+                                limited,
+                                request,
+                                false,
+                                () -> timeOf(plan),
+                                budget.transfer()),
+                        Searcher.Matches.FEW,
+                        ShardCursor.IDLE);
+            }
+            return new Cursors.Portion(
+                    here(
+                            view,
+                            limited,
+                            plan,
+                            budget,
+                            searcher ->
+                                    read.form() == ShardMessage.Form.PARTIAL_GROUPS
+                                            ? plan.reducedPart(searcher, budget)
+                                            : plan.part(searcher, budget)),
+                    0);
         }
     }
 
     /// Writes the index files.
     @Override
     public void close() {
+        cursors.close();
         indexer.close();
     }
 }

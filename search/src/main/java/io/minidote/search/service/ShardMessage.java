@@ -5,9 +5,9 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.MalformedBytes;
 import io.minidote.search.index.Visibility;
-import io.minidote.search.query.Effort;
 import io.minidote.search.query.Page;
 import io.minidote.search.query.Row;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Arguments;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.schema.Value;
@@ -26,6 +26,22 @@ sealed interface ShardMessage {
     /// The version of a check. Release 4b7549be refuses it with [#UNKNOWN_VERSION].
     int VERSION_OF_CHECK = 2;
 
+    /// The version of [Next].
+    int VERSION_OF_NEXT = 3;
+
+    // The first byte of a reply.
+    int FAILED = 0;
+    int COMPLETE = 1;
+    int CONTINUED = 2;
+
+    /// The replies that the asking node accepts beside all rows. Release 4b7549be neither sends nor
+    /// reads it.
+    enum Form {
+        ROWS,
+        PARTIAL_GROUPS,
+        CURSOR
+    }
+
     String UNKNOWN_VERSION = "This version of FT._SHARD is not supported";
 
     /// The end of each message. Release 4b7549be neither sends nor reads it.
@@ -34,7 +50,18 @@ sealed interface ShardMessage {
     record Sender(SearchCaller caller, List<Bytes> definition) {}
 
     /// @param definition the hash of the definition at the asking node
-    record Read(Lookup lookup, long definition, Sender sender) implements ShardMessage {}
+    record Read(Lookup lookup, long definition, Sender sender, Form form) implements ShardMessage {}
+
+    /// Continues the cursor of a [Read].
+    ///
+    /// @param position the number of rows received so far. It reveals a lost reply
+    record Next(long cursor, long position, Step step, Sender sender) implements ShardMessage {
+        enum Step {
+            READ,
+            KEEP,
+            DELETE
+        }
+    }
 
     /// @param isCheck whether the shard only reports a refusal, and changes nothing
     record Change(IndexEdit edit, boolean isCheck, Sender sender) implements ShardMessage {}
@@ -44,10 +71,19 @@ sealed interface ShardMessage {
     default Bytes encode() {
         var out = new ByteWriter();
         out.writeVarint(
-                this instanceof Change change && change.isCheck ? VERSION_OF_CHECK : VERSION);
+                this instanceof Next
+                        ? VERSION_OF_NEXT
+                        : this instanceof Change change && change.isCheck
+                                ? VERSION_OF_CHECK
+                                : VERSION);
         out.writeBoolean(this instanceof Read);
         switch (this) {
-            case Read(var lookup, var definition, _) -> {
+            case Next(var cursor, var position, var step, _) -> {
+                out.writeVarint(cursor);
+                out.writeVarint(position);
+                out.writeText(step.name());
+            }
+            case Read(var lookup, var definition, _, _) -> {
                 writeHead(
                         out,
                         lookup.kind(),
@@ -64,6 +100,9 @@ sealed interface ShardMessage {
         out.writeBytes(sender().caller.user());
         out.writeText(sender().caller.command());
         writeWords(out, sender().definition);
+        if (this instanceof Read read) {
+            out.writeText(read.form.name());
+        }
         return out.toBytes();
     }
 
@@ -80,10 +119,18 @@ sealed interface ShardMessage {
         try {
             var in = new ByteReader(message);
             var version = in.readVarint();
-            if (version != VERSION && version != VERSION_OF_CHECK) {
+            if (version < VERSION || version > VERSION_OF_NEXT) {
                 throw new SearchException(SearchException.Reason.INVALID, UNKNOWN_VERSION);
             }
-            return in.readBoolean()
+            var isRead = in.readBoolean();
+            if (version == VERSION_OF_NEXT) {
+                return new Next(
+                        in.readVarint(),
+                        in.readVarint(),
+                        readKind(in, Next.Step.class),
+                        readSender(in));
+            }
+            return isRead
                     ? readLookup(in)
                     : new Change(
                             new IndexEdit(
@@ -107,7 +154,10 @@ sealed interface ShardMessage {
         var definition = in.readLong();
         var sender = readSender(in);
         return new Read(
-                new Lookup(kind, index, words, keys, sender.caller, token), definition, sender);
+                new Lookup(kind, index, words, keys, sender.caller, token),
+                definition,
+                sender,
+                in.remaining() == 0 ? Form.ROWS : readKind(in, Form.class));
     }
 
     private static Sender readSender(ByteReader in) {
@@ -134,11 +184,15 @@ sealed interface ShardMessage {
     }
 
     /// The reply with a result, or with its failure.
-    static Bytes reply(Supplier<Page> result) {
+    static Bytes reply(Supplier<Cursors.Portion> result) {
         var out = new ByteWriter();
         try {
-            var page = result.get();
-            out.writeBoolean(true);
+            var portion = result.get();
+            var page = portion.page();
+            out.writeByte(portion.cursor() == 0 ? COMPLETE : CONTINUED);
+            if (portion.cursor() != 0) {
+                out.writeVarint(portion.cursor());
+            }
             out.writeVarint(page.total());
             for (var row : page.rows()) {
                 out.writeBytes(row.key());
@@ -153,7 +207,7 @@ sealed interface ShardMessage {
                         });
             }
         } catch (SearchException failed) {
-            out.writeBoolean(false);
+            out.writeByte(FAILED);
             out.writeText(failed.reason().name());
             out.writeText(failed.getMessage());
         }
@@ -161,9 +215,12 @@ sealed interface ShardMessage {
     }
 
     /// @throws SearchException if the shard has failed so
-    static Page page(Bytes reply, Effort effort) {
+    static Page page(Bytes reply, SearchBudget budget) {
         var in = new ByteReader(reply);
-        if (!in.readBoolean()) {
+        var kind = in.readVarint();
+        if (kind == CONTINUED) {
+            var _ = in.readVarint();
+        } else if (kind == FAILED) {
             throw new SearchException(readKind(in, SearchException.Reason.class), in.readText());
         }
         var page = new Page(in.readVarint(), new ArrayList<>());
@@ -182,10 +239,16 @@ sealed interface ShardMessage {
             for (var left = in.readCount("fields"); left > 0; left--) {
                 row.fields().put(in.readBytes(), readValue(in));
             }
-            effort.hold(row.weight());
+            budget.hold(row.weight());
             page.rows().add(row);
         }
         return page;
+    }
+
+    /// The cursor with the further rows of a reply; 0 if there are none.
+    static long cursor(Bytes reply) {
+        var in = new ByteReader(reply);
+        return in.readVarint() == CONTINUED ? in.readVarint() : 0;
     }
 
     private static void writeValue(ByteWriter out, Value value) {
@@ -199,16 +262,26 @@ sealed interface ShardMessage {
                 out.writeByte(2);
                 out.writeBytes(bytes);
             }
-            case Value.Many _ ->
-                    throw new IllegalArgumentException("only the asked node makes lists");
+            case Value.Many(var values) -> {
+                out.writeByte(3);
+                out.writeVarint(values.size());
+                values.forEach(each -> writeValue(out, each));
+            }
         }
     }
 
     private static Value readValue(ByteReader in) {
-        return switch ((int) in.readVarint(2, "kinds of values")) {
+        return switch ((int) in.readVarint(3, "kinds of values")) {
             case 0 -> Value.nil();
             case 1 -> Value.of(Double.longBitsToDouble(in.readLong()));
-            default -> new Value.Text(in.readBytes());
+            case 2 -> new Value.Text(in.readBytes());
+            default -> {
+                var values = new ArrayList<Value>();
+                for (var left = in.readCount("values"); left > 0; left--) {
+                    values.add(readValue(in));
+                }
+                yield new Value.Many(values);
+            }
         };
     }
 }

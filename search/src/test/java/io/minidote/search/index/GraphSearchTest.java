@@ -12,20 +12,20 @@ import io.minidote.link.MemoryNetwork;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.search.SearchQuery;
-import io.minidote.search.query.Effort;
 import io.minidote.search.query.Row;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.state.StoredIndex;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.apache.lucene.codecs.hnsw.HnswGraphProvider;
-import org.apache.lucene.codecs.perfield.PerFieldKnnVectorsFormat;
-import org.apache.lucene.index.CodecReader;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -85,7 +85,7 @@ class GraphSearchTest {
             node.refresh(Set.of(INDEX)).close();
             await().pollInSameThread()
                     .atMost(Duration.ofMinutes(2))
-                    .until(() -> !node.indexer.round() && hasGraph(node));
+                    .until(() -> !node.indexer.round() && graphs(node).equals(List.of(3_000)));
 
             var wanted = vector();
             put(database, "k5", "v", wanted);
@@ -110,19 +110,78 @@ class GraphSearchTest {
         }
     }
 
-    private static boolean hasGraph(SteppedNode node) throws IOException {
+    /// The graphs of all vectors would take twice the memory for merges.
+    @Test
+    void graphsWaitForMemoryAndTellCloseVectorsApart(@TempDir Path folder) throws IOException {
+        try (var node =
+                new SteppedNode(
+                        Configuration.defaults().with(Setting.DATA_DIR, folder),
+                        new MemoryNetwork())) {
+            var database = Minidote.over(node.node);
+            database.awaitServing(Duration.ofMinutes(1));
+            var vectors =
+                    IntStream.range(0, 6_400)
+                            .mapToObj(i ->
+                                    SearchQuery.vector(
+                                            i % 80 * 1e-5f, Math.floorDiv(i, 80) * 1e-5f))
+                            .toList();
+            try (var load = database.transaction()) {
+                for (var i = 0; i < vectors.size(); i++) {
+                    put(load, "k" + i, "v", vectors.get(i));
+                }
+                load.commit();
+            }
+            node.freeHeap = 0;
+            node.define(
+                    INDEX,
+                    "SCHEMA n NUMERIC v VECTOR HNSW 10 M 48 EF_CONSTRUCTION 40 TYPE FLOAT32 DIM 2 DISTANCE_METRIC L2");
+            node.refresh(Set.of(INDEX)).close();
+            awaitRest(node, lacking -> lacking >= 6_000);
+            assertThat(graphs(node)).containsOnly(0);
+            findThemselves(node, vectors);
+
+            node.freeHeap = Long.MAX_VALUE;
+            awaitRest(node, lacking -> lacking == 0);
+            assertThat(graphs(node))
+                    .hasSizeBetween(2, 3)
+                    .allMatch(size -> size >= 1_000 && size <= 3_250);
+            findThemselves(node, vectors);
+        }
+    }
+
+    private static void awaitRest(SteppedNode node, LongPredicate withoutGraph) {
+        await().pollInSameThread()
+                .atMost(Duration.ofMinutes(2))
+                .until(() ->
+                        !node.indexer.round()
+                                && node.indexes
+                                        .status(INDEX)
+                                        .filter(index ->
+                                                !index.isMerging()
+                                                        && withoutGraph.test(index.withoutGraph()))
+                                        .isPresent());
+    }
+
+    private static void findThemselves(SteppedNode node, List<Bytes> vectors) {
+        try (var view = node.open(Set.of(INDEX))) {
+            for (var i = 0; i < vectors.size(); i += 63) {
+                assertThat(nearest(view, "*", "v", vectors.get(i))).startsWith(Bytes.of("k" + i));
+            }
+        }
+    }
+
+    /// The size of each segment's graph.
+    private static List<Integer> graphs(SteppedNode node) throws IOException {
         var files =
                 node.indexes
                         .all()
                         .getFirst()
                         .withoutChanges()
-                        .snapshot(node.node.view(), new Effort(new AtomicLong()));
-        var vectors = ((CodecReader) files.leaves().getFirst().reader()).getVectorReader();
-        return ((HnswGraphProvider)
-                                ((PerFieldKnnVectorsFormat.FieldsReader) vectors)
-                                        .getFieldReader("1"))
-                        .getGraph("1")
-                        .size()
-                == 3_000;
+                        .snapshot(node.node.view(), new SearchBudget(new AtomicLong()));
+        var sizes = new ArrayList<Integer>();
+        for (var leaf : files.leaves()) {
+            sizes.add(Neighbours.graph(leaf.reader(), "1").size());
+        }
+        return sizes;
     }
 }

@@ -16,8 +16,8 @@ import io.minidote.link.MemoryNetwork;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.runtime.ChangeJournal;
-import io.minidote.search.query.Effort;
 import io.minidote.search.query.Page;
+import io.minidote.search.query.SearchBudget;
 import io.minidote.search.query.SearchRequest;
 import io.minidote.state.StoredIndex;
 import java.io.IOException;
@@ -42,11 +42,15 @@ final class SteppedNode implements AutoCloseable {
     /// How often the journal did not know all changes.
     int gaps;
 
+    volatile long freeHeap = Long.MAX_VALUE;
+
     SteppedNode(Configuration configuration, MemoryNetwork network) throws IOException {
         node = Node.open(configuration, network);
         node.journal().readBy(() -> {});
         files = node.folder().orElseThrow().resolve("search");
-        indexes = new Indexes(this::take, node::now, 16 << 20);
+        indexes =
+                new Indexes(
+                        this::take, node::now, 16 << 20, new GraphMemory(4 << 20, () -> freeHeap));
         indexer = new Indexer(indexes, Optional.of(files));
         door = RedisDoor.open(RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none());
         client = door.connect("test");
@@ -105,11 +109,13 @@ final class SteppedNode implements AutoCloseable {
     }
 
     static Page search(IndexView view, StoredIndex index, List<Bytes> words) {
-        var request = new SearchRequest(view.definition(index), words);
+        var request =
+                new SearchRequest(
+                        view.definition(index), words, new SearchBudget(new AtomicLong(1L << 30)));
         return view.search(
                 index,
                 Visibility.ALL,
-                new Effort(new AtomicLong(1L << 30)),
+                new SearchBudget(new AtomicLong(1L << 30)),
                 searcher -> searcher.search(request, request.offset(), request.count()));
     }
 

@@ -108,6 +108,7 @@ public final class DoorContext implements ScriptContext {
     private volatile int largestValue;
 
     private volatile List<String> masterNames = List.of("mymaster");
+    private volatile Duration searchTimeout = Duration.ofMillis(500);
 
     private volatile InetSocketAddress address = new InetSocketAddress(0);
 
@@ -377,6 +378,15 @@ public final class DoorContext implements ScriptContext {
 
     public void masterNames(List<String> names) {
         masterNames = List.copyOf(names);
+    }
+
+    /// `search.timeout`; zero for no limit.
+    public Duration searchTimeout() {
+        return searchTimeout;
+    }
+
+    public void searchTimeout(Duration time) {
+        searchTimeout = time;
     }
 
     // --- for commands

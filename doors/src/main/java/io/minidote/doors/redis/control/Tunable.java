@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.control;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.DurationText;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.pubsub.KeyEvents;
 import io.minidote.doors.redis.statistics.CommandStats;
@@ -106,6 +107,8 @@ public record Tunable(
                                                     .toList())),
                     scriptTimeout("busy-reply-threshold"),
                     scriptTimeout("lua-time-limit"),
+                    searchTimeout("search.timeout"),
+                    searchTimeout("search-timeout"),
                     new Tunable(
                             "requirepass",
                             (_, _) -> Optional.empty(),
@@ -138,6 +141,30 @@ public record Tunable(
                 door -> Long.toString(door.runningScript().timeout().toMillis()),
                 (door, text) ->
                         door.runningScript().timeout(Duration.ofMillis(Long.parseLong(text))));
+    }
+
+    /// It has the name of the setting, and that of Redis.
+    private static Tunable searchTimeout(String name) {
+        return new Tunable(
+                name,
+                (_, text) ->
+                        duration(text).isPresent()
+                                ? Optional.empty()
+                                : Optional.of(
+                                        "argument must be milliseconds, or a duration such as 2s"),
+                door -> Long.toString(door.searchTimeout().toMillis()),
+                (door, text) -> door.searchTimeout(duration(text).orElseThrow()));
+    }
+
+    private static Optional<Duration> duration(String text) {
+        try {
+            return Optional.of(
+                            DurationText.parse(
+                                    Bytes.of(text).integer().isPresent() ? text + " ms" : text))
+                    .filter(time -> time.toSeconds() < Long.MAX_VALUE / 1_000);
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
     }
 
     private static Tunable number(

@@ -28,6 +28,7 @@ final class RdbIndexes {
     // Flags of an index.
     private static final int HAS_STOP_WORDS = 0x8;
     private static final int HAS_SYNONYMS = 0x100;
+    private static final int SKIPS_INITIAL_SCAN = 0x1000;
 
     // Algorithms for vectors. A tiered one is followed by the algorithm of its graph.
     private static final int FLAT = 0;
@@ -115,6 +116,9 @@ final class RdbIndexes {
             for (var i = 0L; i < count; i++) {
                 add(string());
             }
+        }
+        if ((flags & SKIPS_INITIAL_SCAN) != 0) {
+            add("SKIPINITIALSCAN");
         }
         if ((flags & HAS_SYNONYMS) != 0) {
             skipSynonyms();

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -47,6 +48,21 @@ public record Searches() implements Measurement {
 
     @Override
     public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
+        var keys = bench.scale().keys();
+        var rows = new ArrayList<Row>();
+        withNewServers(bench, rows, run -> run.documents(new Catalogue("product", keys / 10)));
+        withNewServers(bench, rows, run -> run.largeIndex(new Catalogue("large", keys)));
+        withNewServers(bench, rows, run -> run.vectors(keys / 50));
+        new Run(this, bench, List.of(), rows).unindexedWrites();
+        return rows;
+    }
+
+    private interface Part {
+        void measure(Run run) throws IOException, InterruptedException;
+    }
+
+    private void withNewServers(Workbench bench, List<Row> rows, Part part)
+            throws IOException, InterruptedException {
         try (var group = Group.start(bench, bench.besidePeers(new Minidote()), 1)) {
             var systems = new ArrayList<Started>();
             for (var system : group.systems()) {
@@ -58,11 +74,7 @@ public record Searches() implements Measurement {
                             "it has no FT.SEARCH; --beside takes a script that starts a server with the module");
                 }
             }
-            var run = new Run(this, bench, systems, new ArrayList<>());
-            run.documents(new Catalogue("product", bench.scale().keys() / 10));
-            run.vectors(bench.scale().keys() / 50);
-            run.unindexedWrites();
-            return run.rows();
+            part.measure(new Run(this, bench, systems, rows));
         }
     }
 
@@ -107,7 +119,60 @@ public record Searches() implements Measurement {
             searching("a write, then a search for its tag", 2.5, all.writesWithSearches());
         }
 
+        /// These are elapsed times, with the default timeout at Minidote.
+        void largeIndex(Catalogue all) throws IOException, InterruptedException {
+            var products = all.products();
+            for (var system : systems) {
+                ClosedLoop.fill(system.port(), products);
+                if (!system.equals(systems.getFirst())) {
+                    // RediSearch would return partial results.
+                    call(system, List.of("FT.CONFIG", "SET", "TIMEOUT", "0"));
+                }
+            }
+            var large = new LargeIndex(all);
+            elapsed(all, "build the index", 1, large::build);
+            for (var system : systems) {
+                var _ = awaitRest(system, all.name(), new ProcessorTime(system.pids()));
+            }
+            elapsed(all, "count and sum by tag", bench.roundsAtLeast(3), large::countByTag);
+            elapsed(all, "export by a cursor", 1, large::export);
+            elapsed(all, "from kill -9 to the first answer", 1, large::crash);
+        }
+
+        private interface Task {
+            void run(Started system) throws IOException, InterruptedException;
+        }
+
+        private void elapsed(Catalogue all, String work, int rounds, Task task)
+                throws IOException, InterruptedException {
+            var quantity =
+                    new Quantity(
+                            String.format(Locale.ROOT, "%,d documents: %s", all.size(), work),
+                            "ms",
+                            Map.of());
+            rows.addAll(
+                    bench.takeTurns(
+                            measurement,
+                            List.of(quantity),
+                            Duration.ZERO,
+                            rounds,
+                            systems,
+                            system -> {
+                                var began = System.nanoTime();
+                                task.run(system);
+                                return List.of((System.nanoTime() - began) / 1e6);
+                            }));
+        }
+
         void vectors(int size) throws IOException, InterruptedException {
+            // A node gets vector instructions at its first start with a vector index.
+            var ours = systems.getFirst();
+            call(ours, Embeddings.definition("FLAT")).orFail();
+            call(ours, List.of("FT.SEARCH", "FLAT", "*")).orFail();
+            ours.crashLast(false);
+            ours.awaitServing();
+            call(ours, List.of("FT.DROPINDEX", "FLAT")).orFail();
+
             var vectors = new Embeddings(size);
             indexing(
                     "write a vector, and add it to the graph",
@@ -212,18 +277,24 @@ public record Searches() implements Measurement {
             threads.lap();
             var before = used(system);
             ClosedLoop.fill(system.port(), writes);
+            var compiling = awaitRest(system, definition.get(1), threads);
+            return used(system) - before - compiling;
+        }
+
+        /// Returns the processor time of the compilers, in nanoseconds.
+        private long awaitRest(Started system, String index, ProcessorTime threads)
+                throws IOException, InterruptedException {
             var compiling = 0L;
             for (var period = 0; period < MOST_PERIODS && !bench.scale().isQuick(); period++) {
                 var earlier = used(system);
                 Thread.sleep(QUIET);
                 threads.lap();
                 compiling += threads.compiling();
-                if (used(system) - earlier < QUIET.toNanos() / 10
-                        && !isBusy(system, definition.get(1))) {
+                if (used(system) - earlier < QUIET.toNanos() / 10 && !isBusy(system, index)) {
                     break;
                 }
             }
-            return used(system) - before - compiling;
+            return compiling;
         }
 
         /// On a busy machine, background work may get less than a tenth of a processor.

@@ -4,10 +4,11 @@ import io.minidote.search.schema.SearchException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// The processor time and memory that one request may take. For one thread at a time.
-public final class Effort implements AutoCloseable {
+public final class SearchBudget implements AutoCloseable {
 
     private static final int STEPS_PER_CHECK = 128;
 
@@ -25,7 +26,7 @@ public final class Effort implements AutoCloseable {
     private int steps;
 
     /// @param freeMemory the bytes that all requests together may still take
-    public Effort(AtomicLong freeMemory) {
+    public SearchBudget(AtomicLong freeMemory) {
         this.freeMemory = freeMemory;
     }
 
@@ -33,9 +34,18 @@ public final class Effort implements AutoCloseable {
     ///
     /// @param time zero for no limit
     public void allow(Duration time) {
-        limit = time.isZero() ? Long.MAX_VALUE : time.toNanos();
+        limit = time.isZero() ? Long.MAX_VALUE : TimeUnit.NANOSECONDS.convert(time);
         began = System.nanoTime();
         processorBegan = THREADS.getCurrentThreadCpuTime();
+    }
+
+    /// The time that is left for a continuation on another thread; zero for no limit.
+    public Duration remaining() {
+        var spent =
+                processorBegan < 0
+                        ? System.nanoTime() - began
+                        : THREADS.getCurrentThreadCpuTime() - processorBegan;
+        return Duration.ofNanos(limit == Long.MAX_VALUE ? 0 : Math.max(1, limit - spent));
     }
 
     /// Counts work of some microseconds at most.
@@ -63,9 +73,31 @@ public final class Effort implements AutoCloseable {
             if (freeMemory.addAndGet(-more) < 0) {
                 throw new SearchException(
                         SearchException.Reason.LIMIT,
-                        "The results exceed search.memory; use LIMIT, return fewer fields, or raise the setting");
+                        "The results exceed search.memory; use LIMIT, fewer fields or fewer clauses, or raise the setting");
             }
         }
+    }
+
+    /// Whether a cache of this size is small beside the free memory.
+    public boolean hasPlenty(long cached) {
+        return 4 * cached < freeMemory.get();
+    }
+
+    /// Gives back the memory that is no longer held, and returns the rest.
+    public long trim() {
+        freeMemory.addAndGet(reserved - used);
+        reserved = used;
+        return used;
+    }
+
+    /// Moves the held memory to a new owner that outlives this request.
+    public SearchBudget transfer() {
+        var heir = new SearchBudget(freeMemory);
+        heir.used = used;
+        heir.reserved = reserved;
+        used = 0;
+        reserved = 0;
+        return heir;
     }
 
     /// Gives the memory back.

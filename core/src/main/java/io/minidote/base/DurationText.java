@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.base;
 
 import java.time.Duration;
 import java.util.regex.Pattern;

@@ -21,11 +21,12 @@ import org.slf4j.LoggerFactory;
 
 /// The indexer's work on one index: refreshes, repairs and commits. After a failure it begins again
 /// without the files.
-final class Upkeep {
+final class IndexMaintenance {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
+    private static final Logger LOG = LoggerFactory.getLogger(IndexMaintenance.class);
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final long COMMIT_EVERY = 60 * SECOND;
+    private static final long COMMIT_AT_REST = 10 * SECOND;
     private static final long REPAIR_SLICE = SECOND / 50;
 
     /// A batch of this size is a bulk load, and tells the time per key.
@@ -41,14 +42,15 @@ final class Upkeep {
     private long written = committed;
     private long retry = committed;
 
-    Upkeep(Indexes indexes, Index index, Optional<Path> root) {
+    IndexMaintenance(Indexes indexes, Index index, Optional<Path> root) {
         this.indexes = indexes;
         this.index = index;
         folder = root.map(parent -> parent.resolve(folderName(index)));
     }
 
     static String folderName(Index index) {
-        return HexFormat.of().toHexDigits(index.name.key().key().hash(index.definition.hash()));
+        return HexFormat.of().toHexDigits(index.name.key().key().hash(index.definition.hash()))
+                + (index.definition.hasVectors() ? Indexer.WITH_VECTORS : "");
     }
 
     /// @return whether the files now have these changes
@@ -94,7 +96,11 @@ final class Upkeep {
             }
             var open =
                     files == null
-                            ? IndexFiles.open(index.definition, folder, Math.min(2 << 20, buffer))
+                            ? IndexFiles.open(
+                                    index.definition,
+                                    folder,
+                                    Math.min(2 << 20, buffer),
+                                    indexes.graphs)
                             : files;
             files = open;
             if (beginsRepair()) {
@@ -132,7 +138,7 @@ final class Upkeep {
         written = System.nanoTime();
         while (!running.step(view, known)) {
             if (System.nanoTime() - written > REPAIR_SLICE) {
-                commitIfDue(open);
+                commitAfter(COMMIT_EVERY, open);
                 return true;
             }
         }
@@ -152,11 +158,12 @@ final class Upkeep {
         var isMerging = open.isMerging();
         publish(open, List.of());
         index.isMerging = isMerging;
-        commitIfDue(open);
+        index.withoutGraph = open.withoutGraph();
+        commitAfter(isIdle && !isMerging ? COMMIT_AT_REST : COMMIT_EVERY, open);
     }
 
-    private void commitIfDue(IndexFiles open) throws IOException {
-        if (System.nanoTime() - committed > COMMIT_EVERY && hasRoom(open)) {
+    private void commitAfter(long nanos, IndexFiles open) throws IOException {
+        if (System.nanoTime() - committed > nanos && hasRoom(open)) {
             open.commit();
             committed = System.nanoTime();
         }

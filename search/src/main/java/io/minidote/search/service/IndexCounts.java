@@ -17,7 +17,7 @@ import java.util.stream.DoubleStream;
 /// The numbers of FT.INFO, for all shards together.
 ///
 /// @param progress below 1 while the index is built or repaired at any shard
-public record Census(Searcher.Counts counts, double progress) {
+public record IndexCounts(Searcher.Counts counts, double progress) {
 
     private static final Bytes FAILURES = Bytes.of("failures");
     private static final Bytes ERROR = Bytes.of("error");
@@ -25,7 +25,7 @@ public record Census(Searcher.Counts counts, double progress) {
 
     /// Counts the keys of an index that is not ready. Some clients name new keys by that number, so
     /// the documents that are indexed so far won't do.
-    static Census byScan(View view, Bytes bucket, Definition definition, double progress) {
+    static IndexCounts byScan(View view, Bytes bucket, Definition definition, double progress) {
         var count = new long[1];
         var place = 0L;
         do {
@@ -38,7 +38,8 @@ public record Census(Searcher.Counts counts, double progress) {
                                     (_, types) ->
                                             count[0] += Source.isShown(definition, types) ? 1 : 0);
         } while (place != 0);
-        return new Census(new Searcher.Counts(count[0], 0, Bytes.EMPTY, Bytes.EMPTY), progress);
+        return new IndexCounts(
+                new Searcher.Counts(count[0], 0, Bytes.EMPTY, Bytes.EMPTY), progress);
     }
 
     Page page() {
@@ -51,9 +52,9 @@ public record Census(Searcher.Counts counts, double progress) {
     }
 
     /// @param page has a row of each shard
-    public static Census of(Page page) {
+    public static IndexCounts of(Page page) {
         var example = Collections.max(page.rows(), Comparator.comparing(Row::key));
-        return new Census(
+        return new IndexCounts(
                 new Searcher.Counts(
                         page.total(),
                         (long) numbers(page, FAILURES).sum(),
