@@ -82,6 +82,7 @@ final class MergeHandler {
         switch (result) {
             case Input.StateRead read -> context.donor.read(read);
             case Input.SendFailed failed -> context.donor.failed(failed);
+            case Input.DonorDown(var donor) -> fetcher.donorDown(donor);
             case Input.StateFound found -> fetcher.found(found);
             case Input.StateStored stored -> fetcher.stored(stored);
             case Input.FetchFailed failed -> fetcher.failed(failed);

@@ -255,7 +255,7 @@ public sealed interface Input {
         }
     }
 
-    /// A result of the work on the file of a state transfer.
+    /// An input about a state transfer, mostly a result of the work on its file.
     sealed interface OfTransfer extends Input {}
 
     /// The chunks that [Action.ReadState] has read: at least one.
@@ -271,6 +271,10 @@ public sealed interface Input {
 
     /// The snapshot of a transfer can't be written or read.
     record SendFailed(long transfer, String why) implements OfTransfer {}
+
+    /// Nothing listens at the address of a donor, so its file is probably gone. Repeated while that
+    /// lasts.
+    record DonorDown(ReplicaId donor) implements OfTransfer {}
 
     /// The disk has a peer's state, or its beginning. Comes with the first step.
     record StateFound(ReplicaId donor, long transfer, VectorClock clock) implements OfTransfer {}

@@ -20,6 +20,10 @@ final class Fetch {
     /// that arrive from the donor.
     private static final int MOST_EXCUSES = 60;
 
+    /// Number of offers of another donor that are declined in any case; about one comes in each
+    /// interval.
+    private static final int FIRST_OFFERS = 6;
+
     enum Step {
         /// Its file is from before a restart, and no state has been needed since.
         FOUND,
@@ -42,6 +46,7 @@ final class Fetch {
     long announced;
 
     boolean hasFile;
+    boolean isDonorDown;
 
     /// The clock of the state, once its header has arrived.
     Optional<VectorClock> clock = Optional.empty();
@@ -94,6 +99,7 @@ final class Fetch {
         silences = 0;
         excuses = 0;
         offers = 0;
+        isDonorDown = false;
     }
 
     /// No chunk is queued behind the updates of a new connection.
@@ -125,7 +131,8 @@ final class Fetch {
         offers++;
         return meter.isCheapToRepeat()
                 || !isResumable()
-                || ignored + silences >= TransferMeter.OUTAGE && offers > MOST_REQUESTS;
+                || offers > FIRST_OFFERS
+                        && (isDonorDown || ignored + silences >= TransferMeter.OUTAGE);
     }
 
     Status.Transfer status() {

@@ -253,6 +253,10 @@ public final class StateFetcher {
         }
     }
 
+    public void donorDown(ReplicaId donor) {
+        receiving(donor).ifPresent(fetch -> fetch.isDonorDown = true);
+    }
+
     private void ask(Fetch fetch) {
         if (!isLagging(fetch) || fetch.step != Step.RECEIVING) {
             fetch.askedAt = now;

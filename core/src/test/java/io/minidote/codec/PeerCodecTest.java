@@ -101,6 +101,21 @@ class PeerCodecTest {
                 .isEqualTo(new Decoded.Value<>(ofANode));
     }
 
+    @Test
+    void goldenReportsOfADonor() {
+        Map.of(
+                        new PeerMessage.StateComing(0x77, 300),
+                        "500000000000000077ac02",
+                        new PeerMessage.StateEnded(0x77, "no"),
+                        "510000000000000077026e6f")
+                .forEach((message, hex) -> {
+                    var envelope = new Envelope(A, 0xC1, message);
+                    var bytes = PeerCodec.write(envelope);
+                    assertThat(HexFormat.of().formatHex(bytes.toArray())).endsWith("c1" + hex);
+                    assertThat(PeerCodec.read(bytes)).isEqualTo(new Decoded.Value<>(envelope));
+                });
+    }
+
     private static void assertSameBytes(PeerMessage message, PeerMessage earlier) {
         var bytes = PeerCodec.write(new Envelope(A, 1, earlier));
         assertThat(PeerCodec.write(new Envelope(A, 1, message))).isEqualTo(bytes);

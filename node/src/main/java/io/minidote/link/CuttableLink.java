@@ -109,6 +109,11 @@ public final class CuttableLink implements Link {
     }
 
     @Override
+    public boolean isDown(String peer) {
+        return link.isDown(peer);
+    }
+
+    @Override
     public boolean isExpelled() {
         return link.isExpelled();
     }

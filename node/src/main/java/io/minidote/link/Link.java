@@ -45,6 +45,11 @@ public interface Link extends AutoCloseable {
         return false;
     }
 
+    /// Whether the machine of a peer has refused the latest connection: no process listens there.
+    default boolean isDown(String peer) {
+        return false;
+    }
+
     /// Whether a member refuses this node as banned, and no other member is connected.
     default boolean isExpelled() {
         return false;

@@ -230,6 +230,7 @@ final class Turns {
 
     private void inspected(Status seen) {
         memory.inspected(seen);
+        seen.states().fetching().ifPresent(this::checkDonor);
         node.link.ifPresent(link -> pacing.noteDistance(shortestRoundTrip(link.status())));
         node.writer.noteMemory(seen.memory().used());
         capacities.tell(
@@ -240,6 +241,14 @@ final class Turns {
         if (node.gateway.serving() instanceof Serving.NotYet
                 || !node.incarnation().replica().isReadable()) {
             showServing(seen.progress());
+        }
+    }
+
+    /// A donor is worth a long wait only if its process may still exist.
+    private void checkDonor(Status.Transfer transfer) {
+        if (transfer.stage() == Status.Transfer.Stage.INTERRUPTED
+                && node.link.filter(link -> link.isDown(transfer.peer().name())).isPresent()) {
+            node.tell(new Input.DonorDown(transfer.peer()));
         }
     }
 

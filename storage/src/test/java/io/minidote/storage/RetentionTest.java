@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.replica.Action;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,6 +24,16 @@ class RetentionTest {
             List.of(stretch(10, 3), stretch(20, 2), stretch(30, 1));
 
     private static final long TOTAL = 400;
+
+    @Test
+    void theFramesBehindATransferredStateAreKeptUpToTheirBound() {
+        var nothing = new Retention(0, Duration.ZERO, 0, Duration.ZERO);
+        assertThat(judge(nothing.during(new Action.KeepLog(10, TOTAL)), 30, 0).stretches()).isOne();
+        assertThat(judge(nothing.during(new Action.KeepLog(10, 250)), 30, 0).stretches())
+                .isEqualTo(2);
+        assertThat(judge(nothing.during(new Action.KeepLog(10, TOTAL)), 30, 30).stretches())
+                .isEqualTo(3);
+    }
 
     @Test
     void whatIsInTheSnapshotsAndStableMayGo() {

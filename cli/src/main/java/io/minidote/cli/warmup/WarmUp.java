@@ -6,6 +6,7 @@ import io.minidote.node.Node;
 import io.minidote.replica.ReplicaAccess.Serving;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,7 +36,7 @@ public final class WarmUp {
     private final ReplicaId self;
     private final VectorClock atStart;
 
-    /// The number of looks at which the node served.
+    /// The number of looks in a row at which the node served without a state transfer.
     private int looks;
 
     private WarmUp(Node node, ReplicaId self) {
@@ -61,10 +62,10 @@ public final class WarmUp {
                 if (!isNeeded()) {
                     return;
                 }
-                looks = node.serving() instanceof Serving.Yes ? looks + 1 : 0;
+                looks = node.serving() instanceof Serving.Yes && !isTransferring() ? looks + 1 : 0;
             } while (!isDue());
             var began = System.nanoTime();
-            SampleLoad.run(this::isNeeded);
+            SampleLoad.run(this::continues);
             LOG.info(
                     "warmed up for clients in {} ms",
                     Duration.ofNanos(System.nanoTime() - began).toMillis());
@@ -73,6 +74,18 @@ public final class WarmUp {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// Waits during a state transfer, which needs the processors more.
+    private boolean continues() {
+        while (isNeeded() && isTransferring()) {
+            LockSupport.parkNanos(LOOK_EVERY.toNanos());
+        }
+        return isNeeded();
+    }
+
+    private boolean isTransferring() {
+        return node.status().filter(status -> status.states().isActive()).isPresent();
     }
 
     private boolean isNeeded() {

@@ -47,6 +47,12 @@ final class FlowWindow {
     private static final long SLOW_AFTER = 500 * MILLI;
     private static final long SLOW_FOR = 60 * SECOND;
 
+    /// A line with a shorter [#step] has not shown that it is fast: 5 MB/s.
+    private static final int AMPLE_STEP = 128 << 10;
+
+    /// A full line is tried without compression again after this time.
+    private static final long FULL_FOR = 10 * SECOND;
+
     /// @param position the bytes sent before it
     private record Sent(long position, long inFlight, long sentAt) {}
 
@@ -77,6 +83,7 @@ final class FlowWindow {
     private long fluentAt;
 
     private long slowUntil;
+    private long fullUntil;
 
     FlowWindow(long now) {
         pingedAt = now;
@@ -84,6 +91,7 @@ final class FlowWindow {
         measuredFrom = now;
         fluentAt = now;
         slowUntil = now;
+        fullUntil = now;
     }
 
     synchronized void sent(int bytes, long now) {
@@ -139,8 +147,9 @@ final class FlowWindow {
         }
         if (!isLimit || isCalm) {
             fluentAt = now;
-        } else if (now - fluentAt >= roundTrip + SLOW_AFTER && rate * SECOND < SLOW_RATE) {
-            slowUntil = now + SLOW_FOR;
+        } else if (now - fluentAt >= roundTrip + SLOW_AFTER) {
+            fullUntil = now + FULL_FOR;
+            slowUntil = rate * SECOND < SLOW_RATE ? now + SLOW_FOR : slowUntil;
         }
         followThroughput(now, isLimit);
         window = Math.clamp(window, LEAST, MOST);
@@ -185,6 +194,11 @@ final class FlowWindow {
     /// Whether the line has recently been too slow for the data.
     synchronized boolean isSlow(long now) {
         return slowUntil - now > 0;
+    }
+
+    /// Whether the line carries much data, and has not recently been the limit for it.
+    synchronized boolean isAmple(long now) {
+        return step() >= AMPLE_STEP && fullUntil - now <= 0 && !isSlow(now);
     }
 
     synchronized Optional<Duration> roundTrip() {

@@ -180,6 +180,11 @@ public final class JGroupsLink implements Link {
     }
 
     @Override
+    public boolean isDown(String name) {
+        return peers.find(name).filter(peer -> peer.isDown).isPresent();
+    }
+
+    @Override
     public boolean isExpelled() {
         return peers.isExpelled();
     }

@@ -3,6 +3,7 @@ package io.minidote.link.tcp;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +63,7 @@ final class Outbound implements Runnable {
                     refusals.refused(address.place(), refused.why);
                     attempt++;
                 } catch (Exception broken) {
+                    peer.isDown = broken instanceof ConnectException;
                     LOG.debug("{}: no connection to {}: {}", self.name(), address, "" + broken);
                     attempt++;
                 }
@@ -117,6 +119,7 @@ final class Outbound implements Runnable {
             throw new IOException("%s leads back to this node".formatted(address));
         }
         peer.bansUs = false;
+        peer.isDown = false;
         refusals.welcome(address.place());
         LOG.debug("{}: connected to {}", self.name(), address);
         try (var out = new Transmitter(open, peer, self.line(), introduction.isExtended())) {

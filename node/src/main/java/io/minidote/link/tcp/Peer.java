@@ -37,6 +37,9 @@ final class Peer {
     /// Whether it answered the last hello by saying that this node is banned.
     volatile boolean bansUs;
 
+    /// Whether its machine has refused the latest connection.
+    volatile boolean isDown;
+
     private volatile boolean isBanned;
 
     private final long silenceNanos;

@@ -136,7 +136,7 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
     /// Sends an encoded frame.
     void write(byte[] bytes) throws Exception {
         if (!isConnected()) {
-            throw new ConnectException("the connection to %s is gone".formatted(place));
+            throw new IOException("the connection to %s is gone".formatted(place));
         }
         send(bytes, 0, bytes.length);
     }

@@ -26,6 +26,10 @@ final class Transmitter implements AutoCloseable {
     /// The same while the line has room to spare. The headers of a packet outweigh their gain.
     private static final int SHORTEST_PACKED_IF_FLUENT = 512;
 
+    /// Longer frames are bulk data. While the line has room to spare, their compression would be
+    /// the limit.
+    private static final int BULK_FROM = 16 << 10;
+
     /// With a limited rate, a frame has the bytes of this time.
     private static final long FRAME_NANOS = SECOND / 50;
 
@@ -185,11 +189,13 @@ final class Transmitter implements AutoCloseable {
     }
 
     private boolean isWorthPacking(int bytes) {
-        return bytes >= SHORTEST_PACKED_IF_FLUENT
-                || bytes >= SHORTEST_PACKED
-                        && (options.compression() == LineOptions.Compression.ON
-                                || options.maxRate().isLimited()
-                                || window.isSlow(System.nanoTime()));
+        var now = System.nanoTime();
+        if (options.compression() == LineOptions.Compression.ON
+                || options.maxRate().isLimited()
+                || window.isSlow(now)) {
+            return bytes >= SHORTEST_PACKED;
+        }
+        return bytes >= SHORTEST_PACKED_IF_FLUENT && (bytes < BULK_FROM || !window.isAmple(now));
     }
 
     private byte[] pack(byte[] frame) throws IOException {

@@ -22,6 +22,11 @@ class FlowWindowTest {
         long now;
         long freeAt;
 
+        /// The speed of the sender, and the time of its next bytes.
+        double sourceMbit = Double.POSITIVE_INFINITY;
+
+        long readyAt;
+
         /// Of the latest run: the share of the line that was used, and the longest wait.
         double used;
 
@@ -43,7 +48,8 @@ class FlowWindowTest {
                 }
                 freeAt = Math.max(freeAt, now);
                 probe();
-                while (hasBacklog && window.hasRoom()) {
+                while (hasBacklog && window.hasRoom() && readyAt <= now) {
+                    readyAt = now + (long) (window.step() * 8_000L / sourceMbit);
                     freeAt += (long) (window.step() * 8_000L / mbit);
                     window.sent(window.step(), now);
                     probe();
@@ -120,5 +126,17 @@ class FlowWindowTest {
         assertThat(slow.window.isSlow(slow.now)).isFalse();
         assertThat(slow.run(2, true).window.isSlow(slow.now)).isTrue();
         assertThat(new Line(10_000, 20).window.isDistant()).isTrue();
+    }
+
+    @Test
+    void aLineIsAmpleOnlyWhileItIsFasterThanMuchData() {
+        var line = new Line(1000, 80);
+        assertThat(line.window.isAmple(line.now)).isFalse();
+        line.sourceMbit = 500;
+        line.run(3, true);
+        assertThat(line.window.isAmple(line.now)).isTrue();
+        line.mbit = 300;
+        line.run(3, true);
+        assertThat(line.window.isAmple(line.now)).isFalse();
     }
 }
