@@ -58,6 +58,9 @@ public final class StateFetcher {
     /// doubles with each attempt that it ends.
     private int tolerance = FIRST_TOLERANCE;
 
+    /// In intervals. It grows, so that a broken disk does not keep the donors busy.
+    private int pauseAfterDamage;
+
     /// The donor of the latest complete state.
     private Optional<ReplicaId> lastDonor = Optional.empty();
 
@@ -413,6 +416,7 @@ public final class StateFetcher {
         }
         fetch.step = Step.MERGING;
         whole++;
+        pauseAfterDamage = 0;
         tolerance = FIRST_TOLERANCE;
         lastDonor = Optional.of(fetch.donor).filter(_ -> fetch.isResumable());
         logKeptUntil = now.plus(intervals(TransferMeter.KEPT));
@@ -422,7 +426,11 @@ public final class StateFetcher {
     public void failed(Input.FetchFailed failed) {
         if (current != null && current.attempt == failed.attempt()) {
             switch (failed.cause()) {
-                case DAMAGE -> fail(current, failed.why());
+                case DAMAGE -> {
+                    fail(current, failed.why());
+                    notBefore = now.plus(intervals(pauseAfterDamage));
+                    pauseAfterDamage = Math.min(2 * pauseAfterDamage + 1, PATIENCE);
+                }
                 case MEMORY -> refuse(failed.why(), "raise memory.max");
                 case DISK_FULL -> {
                     refuse(failed.why(), "give the disk more room");

@@ -231,6 +231,30 @@ class BrokenTransferTest extends TransferScenario {
         assertConverged(cluster);
     }
 
+    @Test
+    void malformedStatesAreRequestedEverMoreRarely() {
+        var cluster = behind();
+        var piece = new StateChunk(StateChunk.End.STATE, 100, Bytes.of("no header"));
+        cluster.fate =
+                message -> {
+                    if (!(message.content()
+                            instanceof PeerMessage.State(var number, var index, _))) {
+                        return List.of(message);
+                    }
+                    var malformed =
+                            new Envelope(
+                                    cluster.machine("a").id,
+                                    0xC1,
+                                    new PeerMessage.State(number, index, piece));
+                    return List.of(new Message("a", "b", PeerCodec.write(malformed)));
+                };
+        heal(cluster);
+        cluster.settle();
+        assertThat(cluster.machine("b").notes)
+                .filteredOn(note -> note.contains("its chunk 0 is malformed"))
+                .hasSizeBetween(3, 6);
+    }
+
     private static boolean asksForState(Action action) {
         return action instanceof Action.Send(_, var envelope)
                 && envelope.message() instanceof PeerMessage.AskForState;

@@ -79,6 +79,7 @@ final class RunningNode {
     private final Deque<Input> inbox = new ArrayDeque<>();
     private final Map<Long, Waiting> waiting = new LinkedHashMap<>();
     private final Map<Long, Predicate<WatchEvent>> listeners = new HashMap<>();
+    private final Disk folder;
     private final TransferLanes lanes;
     private final StateFiles transfers;
 
@@ -109,12 +110,14 @@ final class RunningNode {
             SimulatedNode node,
             Settings settings,
             Subject subject,
+            Disk folder,
             OperationLog log,
             Snapshots snapshots,
             Map<ReplicaId, Head> heads) {
         this.node = node;
         this.settings = settings;
         this.subject = subject;
+        this.folder = folder;
         this.log = log;
         self = node.self();
         run = node.run();
@@ -195,7 +198,7 @@ final class RunningNode {
                             subject.replay(frame);
                         },
                         Progress.SILENT);
-        var life = new RunningNode(node, settings, subject, log, snapshots, heads);
+        var life = new RunningNode(node, settings, subject, disk, log, snapshots, heads);
         life.transfers.find().ifPresent(life.inbox::add);
         if (node.run().setup.engine() != Groups.Engine.NONE) {
             life.group = Optional.of(new NodeGroup(node, life, maker, disk, freshCluster));
@@ -235,6 +238,15 @@ final class RunningNode {
     /// Lets the node crash after a delay, and start again soon.
     void failIn(long micros) {
         later(micros, () -> node.failed(new IOException("killed")));
+    }
+
+    /// A transfer reports the failure of its file and ends, but a node without power must crash.
+    void checkPower() {
+        try {
+            var _ = folder.list();
+        } catch (IOException failed) {
+            node.failed(failed);
+        }
     }
 
     /// Reports all unanswered requests as lost.

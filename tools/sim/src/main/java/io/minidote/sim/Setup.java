@@ -85,7 +85,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     private static final List<Feature> ONLY_HONEST =
             List.of(
                     Feature.STRONG_KEYS,
-                    Feature.SLOW_LINKS, Feature.TRANSFER_FAULTS, Feature.EVICTION,
+                    Feature.SLOW_LINKS,
+                    Feature.TRANSFER_FAULTS,
+                    Feature.EVICTION,
                     Feature.WRITE_COPIES);
 
     /// For tests that bring their own clients and faults.

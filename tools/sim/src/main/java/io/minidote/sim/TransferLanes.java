@@ -66,6 +66,7 @@ final class TransferLanes implements StateFiles.Host {
                 () -> {
                     if (node.isRunning(life)) {
                         work.run();
+                        life.checkPower();
                     }
                 });
     }
