@@ -58,7 +58,7 @@ module io.minidote.core {
             io.minidote.http,
             io.minidote.node,
             io.minidote.sim;
-    exports io.minidote.execution to
+    exports io.minidote.execution to io.minidote.sim,
             io.minidote.doors,
             io.minidote.node,
             io.minidote.storage;
@@ -98,7 +98,7 @@ module io.minidote.core {
             io.minidote.search,
             io.minidote.sim,
             io.minidote.storage;
-    exports io.minidote.store to
+    exports io.minidote.store to io.minidote.storage,
             io.minidote.doors,
             io.minidote.node,
             io.minidote.sim;

@@ -175,9 +175,12 @@ class MemoryBudgetTest {
         assertWithinBudget();
     }
 
-    @Test
-    void aPeerJoinsAndLaterMergesAStateInWhichAllValuesAreNew() throws Exception {
-        write(5_500, "a".repeat(20_000), 2);
+    /// Each of the large values fills a region of the heap, so they don't fit twice.
+    @ParameterizedTest(name = "{0} values of {1} bytes")
+    @CsvSource({"5500, 20000", "140, 600000"})
+    void aPeerJoinsAndLaterMergesAStateInWhichAllValuesAreNew(int keys, int bytes)
+            throws Exception {
+        write(keys, "a".repeat(bytes), 2);
         var donor = "127.0.0.1:" + node.place().peerPort();
         var peer = start(place("n2"), "--join", donor);
         try {
@@ -185,9 +188,9 @@ class MemoryBudgetTest {
             assertWithinBudget(peer);
             peer.kill();
             Files.delete(peer.place().log());
-            var last = "c".repeat(20_000);
-            for (var value : List.of("b".repeat(20_000), last)) {
-                write(5_500, value, 2);
+            var last = "c".repeat(bytes);
+            for (var value : List.of("b".repeat(bytes), "d".repeat(bytes), last)) {
+                write(keys, value, 2);
             }
             try (var client = connect()) {
                 for (var i = 0;
@@ -205,7 +208,8 @@ class MemoryBudgetTest {
             assertThat(peer.probe("GET", "k0").text()).isEqualTo(last);
             assertThat(peer.place().log())
                     .content()
-                    .contains("put the state of another node on disk");
+                    .contains("put the state of another node on disk")
+                    .doesNotContain("a reader still holds");
             assertWithinBudget(peer);
             assertWithinBudget();
         } finally {

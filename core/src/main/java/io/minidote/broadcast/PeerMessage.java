@@ -277,6 +277,17 @@ public sealed interface PeerMessage {
     /// should not.
     record Ready(boolean isReady) implements OfFailover {}
 
+    /// A message by which members take turns to pause for a merge in place.
+    sealed interface OfPause extends PeerMessage {
+        int LEVEL = 5;
+    }
+
+    /// Requests a [MayPause]. Repeated until that arrives.
+    record AskToPause(long round) implements OfPause {}
+
+    /// The sender will not pause without asking the receiver.
+    record MayPause(long round) implements OfPause {}
+
     /// The time of day at the sender, so that replicas notice a wrong clock. Sent every second.
     ///
     /// @param clock the time on the sender's machine

@@ -21,9 +21,6 @@ final class LoadedObjects {
     /// Whether an object replaces an earlier one, as in a [draft][DraftCodec].
     boolean replaces;
 
-    /// The weight of the objects that were [known][SavedCodec.Known].
-    long sharedWeight;
-
     private Bytes bucket = Bytes.EMPTY;
 
     /// Whether the bucket's table takes records as they are.
@@ -70,7 +67,7 @@ final class LoadedObjects {
         }
         var same = replaces ? empty : known.get(key);
         var isShared = same != empty && object.state().equals(same);
-        sharedWeight += isShared ? same.weight() : 0;
+
         builder.put(
                 key.bucket(),
                 key.key(),

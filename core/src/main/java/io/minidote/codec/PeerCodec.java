@@ -67,6 +67,8 @@ public final class PeerCodec {
     private static final int SHOWN_CLOCK = 51;
     private static final int READY = 52;
     private static final int ASK_FOR_REPORT = 60;
+    private static final int ASK_TO_PAUSE = 87;
+    private static final int MAY_PAUSE = 88;
 
     private static final int HEALTH = 61;
 
@@ -258,6 +260,14 @@ public final class PeerCodec {
                 out.writeLong(round);
                 out.writeClock(clock);
             }
+            case PeerMessage.AskToPause(var round) -> {
+                out.writeByte(ASK_TO_PAUSE);
+                out.writeLong(round);
+            }
+            case PeerMessage.MayPause(var round) -> {
+                out.writeByte(MAY_PAUSE);
+                out.writeLong(round);
+            }
             case PeerMessage.Ready(var isReady) -> {
                 out.writeByte(READY);
                 out.writeBoolean(isReady);
@@ -353,6 +363,8 @@ public final class PeerCodec {
                     case ACCUSED -> new PeerMessage.Accused();
                     case ASK_FOR_CLOCK -> new PeerMessage.AskForClock(in.readLong());
                     case SHOWN_CLOCK -> new PeerMessage.ShownClock(in.readLong(), in.readClock());
+                    case ASK_TO_PAUSE -> new PeerMessage.AskToPause(in.readLong());
+                    case MAY_PAUSE -> new PeerMessage.MayPause(in.readLong());
                     case READY -> new PeerMessage.Ready(in.readBoolean());
                     case TIME_OF_DAY -> readTimeOfDay(in);
                     case RUNS_KNOWN ->

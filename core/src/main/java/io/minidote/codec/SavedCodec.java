@@ -336,11 +336,6 @@ public final class SavedCodec {
             return answers.weight() + objects.builder.weight() + images.weight();
         }
 
-        /// The part of it in [Known] objects.
-        public long sharedWeight() {
-            return objects.sharedWeight;
-        }
-
         public SavedState finish() {
             Invariant.check(!first, "a saved state has at least one chunk, not none");
             var view = new View(clock, stable, time, objects.builder.build(), membership, answers);

@@ -286,15 +286,19 @@ record Fields(
         }
         var here = withoutStrings(other.deletedBeyond(mine).keySet());
         var there = other.withoutStrings(deletedBeyond(theirs).keySet());
-        var both = new ArrayList<Field<?, ?, ?>>();
-        here.objects.forEachOfBoth(
+        return here.objects.merge(
                 there.objects,
-                (field, object) -> {
-                    if (!object.equals(there.get(field))) {
-                        both.add(field);
-                    }
+                (field, object) ->
+                        object.equals(there.get(field))
+                                ? object
+                                : here.merge(field, mine, there, theirs),
+                here,
+                (fields, batch) -> {
+                    batch.sort((one, another) -> one.key().compareTo(another.key()));
+                    var merged = new FieldEditor(fields);
+                    batch.forEach(each -> merged.put(each.key(), each.before(), each.after()));
+                    return merged.build();
                 });
-        return here.change(both, (field, _) -> here.merge(field, mine, there, theirs));
     }
 
     private <S extends Crdt<S, O, E>, O, E> S merge(
@@ -320,7 +324,8 @@ record Fields(
     List<Beaten> beaten() {
         var beaten = new ArrayList<Beaten>();
         if (!awaitsStability().isEmpty()) {
-            fields().forEach(field -> beaten.addAll(in(field, get(field).beaten())));
+            objects.forEach((field, object) -> beaten.addAll(in(field, object.beaten())));
+            beaten.sort(Comparator.comparing(Beaten::field));
         }
         return beaten;
     }

@@ -542,14 +542,16 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         if (equals(other)) {
             return this;
         }
-        var merged = new ScoreEditor(this);
-        members.forEachOfBoth(
+        return members.merge(
                 other.members,
-                (member, score) -> {
-                    var both = score.adjusted().merge(mine, other.of(member), theirs);
-                    merged.put(member, score, MemberScore.of(both));
+                (member, score) ->
+                        MemberScore.of(score.adjusted().merge(mine, other.of(member), theirs)),
+                this,
+                (set, batch) -> {
+                    var merged = new ScoreEditor(set);
+                    batch.forEach(each -> merged.put(each.key(), each.before(), each.after()));
+                    return merged.build();
                 });
-        return merged.build();
     }
 
     /// Each member's score, in the order of scores.

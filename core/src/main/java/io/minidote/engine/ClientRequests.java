@@ -372,6 +372,12 @@ final class ClientRequests {
                 "%d interactive transactions were ended: %s".formatted(before - open.size(), why));
     }
 
+    /// Ends all interactive transactions, so that their clients hold no data.
+    void endOpen(String why) {
+        open.values().forEach(each -> each.view().objects().takeBack(why));
+        open.clear();
+    }
+
     private void late(Input.SessionRequest request, VectorClock clock) {
         context.reply(request.id(), new Response.Late(clock.lacking(request.atLeast())));
     }

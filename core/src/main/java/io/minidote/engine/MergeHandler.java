@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
@@ -7,21 +8,49 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.DraftCodec;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Evictor;
+import io.minidote.execution.MergeRefused;
 import io.minidote.execution.StateMerge;
+import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
+import io.minidote.transfer.StateFetcher;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Merges the state of another replica, whose log no longer has the updates that are missing here.
+/// Merges the state of another replica, whose log no longer has the updates that are missing here,
+/// or whose updates don't fit one by one.
+///
+/// With room for both states, a [StateMerge] runs while clients are served. Otherwise a
+/// [MergePause] leads to a merge in place.
 final class MergeHandler {
 
     /// A slice of a merge takes objects that weigh as much as this many messages: some thousand
     /// keys.
     private static final long MESSAGES_IN_SLICE = 8;
+
+    /// The intervals without memory for frames after which a state is fetched.
+    private static final int STUCK_AFTER = 3;
+
+    /// A merge in place that has lacked memory.
+    ///
+    /// @param weight the largest weight of the data since then
+    private record TooLarge(Input.NotMerged failed, long weight, Instant until) {
+
+        /// Whether a later state is worth another pause: it is smaller, or its donor had room for
+        /// the updates of this replica.
+        boolean mayFit(VectorClock theirs, long bytes) {
+            var plan = failed.plan();
+            return hasShrunk(bytes, plan.theirBytes())
+                    || (theirs.covers(plan.mine()) && !plan.theirs().covers(plan.mine()));
+        }
+    }
 
     /// @param drafts whether its objects are written ahead
     /// @param first the number of its first slice
@@ -39,8 +68,14 @@ final class MergeHandler {
     /// The number of the latest slice of any merge.
     private long slices;
 
-    /// The clock of the latest state, if there was no memory to merge it.
-    private VectorClock refusedState = VectorClock.EMPTY;
+    final PauseTurns turns;
+    private @Nullable MergePause pause;
+    private @Nullable TooLarge tooLarge;
+
+    /// The number of other replicas' events here, and the time since which more have lacked memory.
+    private long foreign;
+
+    private Instant stuckSince = Instant.EPOCH;
 
     MergeHandler(
             ReplicaContext context,
@@ -53,13 +88,57 @@ final class MergeHandler {
         this.evictor = evictor;
         this.faults = faults;
         this.remoteApplier = remoteApplier;
+        turns = new PauseTurns(context);
     }
 
     /// Whether updates or a state of peers wait for memory here.
     boolean lacksMemory() {
-        return remoteApplier.lacksMemory()
-                || !context.delivered().covers(refusedState)
-                || context.stateFetcher.lacksMemory();
+        return remoteApplier.lacksMemory() || context.stateFetcher.lacksMemory();
+    }
+
+    /// Fetches a state if frames have no memory: later ones may remove the data that they add.
+    void tick() {
+        var known = tooLarge;
+        if (known != null
+                && (hasShrunk(context.state.weight(), known.weight)
+                        || context.steadyTime.isAfter(known.until))) {
+            tooLarge = null;
+        } else if (known != null && context.state.weight() > known.weight) {
+            tooLarge = new TooLarge(known.failed, context.state.weight(), known.until);
+        }
+        if (!remoteApplier.lacksMemory() && !context.settings.eviction().isProcessFull()) {
+            stuckSince = context.steadyTime;
+            return;
+        }
+        var delivered = context.delivered();
+        var donor =
+                context.antiEntropy().peers().stream()
+                        .filter(peer ->
+                                peer.connected()
+                                        && !delivered.covers(peer.clock())
+                                        && mayFetch(peer.replica()))
+                        .max(Comparator.comparingLong(peer -> peer.clock().total()));
+        var before = foreign;
+        foreign = delivered.total() - delivered.get(context.self);
+        if (donor.isEmpty() || foreign != before) {
+            stuckSince = context.steadyTime;
+        } else if (context.steadyTime.isAfter(stuckSince.plus(intervals(STUCK_AFTER)))) {
+            context.stateFetcher.begin(donor.get().replica());
+        }
+    }
+
+    private Duration intervals(int count) {
+        return Durations.times(context.settings.limits().retryAfter(), count);
+    }
+
+    private static boolean hasShrunk(long size, long before) {
+        return size < before - before / 64;
+    }
+
+    private boolean mayFetch(ReplicaId peer) {
+        return context.phase != Phase.EMPTY
+                && !faults.heldOrigins.contains(peer)
+                && !context.hasEnded;
     }
 
     /// A peer's log no longer has the updates that are missing here. Its state has them. The state
@@ -69,10 +148,8 @@ final class MergeHandler {
         var taken = context.broadcast.taken().get(pruned.origin());
         if (taken + 1 < pruned.wholeFrom()
                 && !context.stateFetcher.isKeptElsewhere(peer, pruned.origin(), taken)
-                && context.phase != Phase.EMPTY
                 && !pruned.origin().equals(context.self)
-                && !faults.heldOrigins.contains(peer)
-                && !context.hasEnded) {
+                && mayFetch(peer)) {
             context.stateFetcher.begin(peer);
         }
     }
@@ -92,20 +169,7 @@ final class MergeHandler {
     }
 
     private void loaded(ReplicaId donor, Input.StateLoaded loaded) {
-        if (!loaded.isWhole()) {
-            context.stateFetcher.refuse(
-                    "the memory has no room for it beside the data of this node",
-                    "run minidote rebuild here, or add memory");
-            return;
-        }
-        if (!context.delivered().isEmpty()) {
-            context.stateFetcher
-                    .dropFile(); // only a replica without data continues with exactly that state
-        }
-        beginMerge(donor, loaded.state());
-    }
-
-    private void beginMerge(ReplicaId donor, SavedState theirs) {
+        var theirs = loaded.state();
         var view = theirs.view();
         if (!theirs.isCoherent() || view.membership().cluster() != context.cluster()) {
             context.note("the state of " + donor + " contradicts itself and is not taken");
@@ -113,6 +177,10 @@ final class MergeHandler {
             return;
         }
         context.meet(donor, view.clock());
+        if (!loaded.isWhole()) {
+            beginPause(donor, theirs);
+            return;
+        }
         merging =
                 new Merging(
                         donor,
@@ -140,31 +208,46 @@ final class MergeHandler {
     private void mergeSlice(Merging current) {
         var view = current.theirs.view();
         var isFirst = ++slices == current.first;
-        if (context.hasEnded
-                || context.leave.isPresent()
-                || context.delivered().covers(view.clock())
-                || !mayTake(view, current.donor)
-                || !faults.accusations.admits(view, current.donor)) {
+        if (!isWanted(view, current.donor)) {
             current.merge.abandon();
             endMerge(!isFirst);
             return;
         }
-        if (isFirst && !context.isReadable()) {
-            current.merge.all(context.delivered());
-            adopt(current, false);
-            return;
-        }
         var budget = MESSAGES_IN_SLICE * context.settings.limits().messageBytes();
         var objects = new ArrayList<Objects.Entry<?, ?, ?>>();
-        var isComplete =
-                current.merge.slice(
-                        context.delivered(), budget, current.drafts ? objects::add : _ -> {});
+        var isComplete = true;
+        try {
+            if (isFirst && !context.isReadable()) {
+                current.merge.all(context.delivered());
+            } else {
+                isComplete =
+                        current.merge.slice(
+                                context.delivered(),
+                                budget,
+                                current.drafts ? objects::add : _ -> {});
+            }
+        } catch (MergeRefused _) {
+            current.merge.abandon();
+            merging = null;
+            context.outbox.emit(new Action.DropDraft());
+            beginPause(current.donor, current.theirs);
+            return;
+        }
         if (!isFirst || !isComplete) {
             context.outbox.emit(new Action.Draft(slices, objects, context.state.level()));
         }
         if (isComplete) {
             adopt(current, !isFirst);
         }
+    }
+
+    /// Whether a state has news that this replica may accept.
+    private boolean isWanted(View theirs, ReplicaId donor) {
+        return !context.hasEnded
+                && context.leave.isEmpty()
+                && !context.delivered().covers(theirs.clock())
+                && mayTake(theirs, donor)
+                && faults.accusations.admits(theirs, donor);
     }
 
     private void endMerge(boolean dropsDraft) {
@@ -184,16 +267,17 @@ final class MergeHandler {
         var before = context.membership();
         var tooMuch = current.merge.finish(evictor.limitOfMerge());
         if (tooMuch.isEmpty()
+                && context.delivered().isEmpty()
                 && context.state.level() >= DraftCodec.LEVEL
                 && context.state.answers().size() == view.answers().size()) {
             context.stateFetcher.keepFile();
         }
-        endMerge(hasDraft && (tooMuch.isPresent() || !mayDraft()));
-        refusedState = tooMuch.isPresent() ? view.clock() : VectorClock.EMPTY;
         if (tooMuch.isPresent()) {
-            context.note(
-                    "the state of %s is not taken over: the data would weigh %d bytes, more than %s: remove data here, or raise memory.max"
-                            .formatted(donor, tooMuch.getAsLong(), context.settings.memory()));
+            context.stateFetcher.refuse(
+                    MergeRefused.ofWeight(context.settings.memory()).why(), true);
+        }
+        endMerge(hasDraft && (tooMuch.isPresent() || !mayDraft()));
+        if (tooMuch.isPresent()) {
             return;
         }
         context.broadcast.merge(theirs.heads());
@@ -214,6 +298,80 @@ final class MergeHandler {
         context.note("took over the state of " + donor);
         context.broadcast.resume(remoteApplier::deliver);
         evictor.merged(current.merge.fragments());
+    }
+
+    private void beginPause(ReplicaId donor, SavedState theirs) {
+        if (tooLarge != null
+                && !tooLarge.mayFit(theirs.view().clock(), context.stateFetcher.fileBytes())) {
+            context.stateFetcher.refuse(tooLarge.failed.why(), true);
+            return;
+        }
+        context.note(
+                "the state of %s has no room beside the data: this node will pause to merge it"
+                        .formatted(donor));
+        pause = new MergePause(context, evictor, donor, theirs);
+        turns.want(true);
+    }
+
+    /// Continues towards a merge in place, at the end of a step.
+    void advancePause() {
+        var current = pause;
+        if (current == null) {
+            return;
+        }
+        var view = current.theirs.view();
+        if (current.isWaiting() && (!isWanted(view, current.donor) || startsOverBy(view))) {
+            pause = null;
+            turns.want(false);
+            context.stateFetcher.done();
+        } else {
+            current.advance(turns);
+        }
+    }
+
+    /// Reports a state that admits this replica, if the data here has events that it must not
+    /// bring.
+    private boolean startsOverBy(View theirs) {
+        if (context.membership().contains(context.self)
+                || !theirs.membership().contains(context.self)) {
+            return false;
+        }
+        var excused = theirs.membership().excused(context.self);
+        var hasTooMuch =
+                RemovalDecision.tookTooMuch(excused, theirs.clock(), context.delivered())
+                        .isPresent();
+        if (hasTooMuch) {
+            removalHandler.admitted(excused, theirs.clock());
+        }
+        return hasTooMuch;
+    }
+
+    /// Whether the node has this replica's last state for a merge in place.
+    boolean hasHandedOver() {
+        return pause != null && pause.isOver();
+    }
+
+    void merged(Input.MergedInPlace merged) {
+        context.lostWrites.addAll(merged.lost());
+        evictor.merged(merged.fragments());
+        context.stateFetcher.mergedInPlace(merged.donor());
+    }
+
+    void notMerged(Input.NotMerged failed) {
+        var plan = failed.plan();
+        context.stateFetcher.refused(
+                plan.donor(),
+                Optional.of(plan.theirs()),
+                failed.why(),
+                failed.lacksMemory(),
+                failed.pause());
+        if (failed.lacksMemory()) {
+            tooLarge =
+                    new TooLarge(
+                            failed,
+                            context.state.weight(),
+                            context.steadyTime.plus(intervals(StateFetcher.LONGEST_REST)));
+        }
     }
 
     /// A state may bring events of a leaving member only if the same events would be accepted from

@@ -128,7 +128,7 @@ final class RemoteApplier {
     /// @return whether the frame was new, and is delivered or waits for others
     private boolean receive(ReplicaId from, Arrival<Transaction> arrival) {
         var frame = arrival.frame();
-        if (context.leave.isPresent() || !mayTake(from, frame)) {
+        if (context.leave.isPresent() || context.isPaused || !mayTake(from, frame)) {
             return false;
         }
         var bytes = frame.bytes().length();

@@ -209,6 +209,11 @@ public final class Replica {
             }
             context.begin(remoteApplier::waits);
             expiryCollector.made(context.published());
+        } else if (mergeHandler.hasHandedOver()) { // the node answers all requests
+            inputs.stream().filter(Input.Persisted.class::isInstance).forEach(this::handle);
+            context.outbox.release();
+            context.outbox.flush();
+            return context.outbox.drain();
         } else if (onlyReleases(inputs)) {
             for (var input : inputs) {
                 handle(input);
@@ -327,12 +332,14 @@ public final class Replica {
             case Input.Connected(var peer) -> {
                 peerReports.connected(peer);
                 failover.connected(peer);
+                mergeHandler.turns.connected(peer);
                 comparisonHandler.connected(peer);
                 strongHandler.lost(peer);
             }
             case Input.Disconnected(var peer) -> {
                 peerReports.disconnected(peer);
                 failover.disconnected(peer);
+                mergeHandler.turns.disconnected(peer);
                 expiryCollector.beginSpan();
             }
             case Input.Lost(var peer) -> {
@@ -351,6 +358,8 @@ public final class Replica {
                     context.antiEntropy().fetched(fetch, frames, wholeFrom);
             case Input.OfTransfer result -> mergeHandler.handle(result);
             case Input.Drafted(var slice) -> mergeHandler.drafted(slice);
+            case Input.MergedInPlace merged -> mergeHandler.merged(merged);
+            case Input.NotMerged failed -> mergeHandler.notMerged(failed);
             case Input.Capture() -> captureWanted = true;
             case Input.FoundCluster() -> context.joinDecision.declareAlone();
             case Input.Forget forget -> removalHandler.forget(forget);
@@ -422,6 +431,7 @@ public final class Replica {
         context.antiEntropy().tick(context.steadyTime, context.broadcast.taken(), pulls);
         peerReports.tick();
         faultHandler.tick();
+        mergeHandler.tick();
         expiryCollector.tick();
         writer.evictor.tick();
         writer.parts.discardLeftOver();
@@ -494,6 +504,7 @@ public final class Replica {
             case PeerMessage.Pruned pruned -> mergeHandler.pruned(from, pruned);
             case PeerMessage.State chunk -> context.stateFetcher.received(from, chunk);
             case PeerMessage.OfTransfer report -> context.stateFetcher.received(from, report);
+            case PeerMessage.OfPause turn -> mergeHandler.turns.received(from, turn);
             case PeerMessage.AskForState ask -> stateRequests.asked(from, ask);
             case PeerMessage.AskForRights question -> rightsHandler.asked(from, question);
             case PeerMessage.RunsKnown known -> identityHandler.compare(from, known);
@@ -548,6 +559,10 @@ public final class Replica {
                     .wanting()
                     .forEach(to -> context.handovers().gave(to, context.delivered()));
             context.donor.begin(context.saved());
+        }
+        mergeHandler.advancePause();
+        if (mergeHandler.hasHandedOver()) {
+            clientRequests.endOpen(context.progress());
         }
         context.outbox.endBatch();
     }

@@ -52,6 +52,11 @@ public final class Eviction {
         room = bytes;
     }
 
+    /// Whether the process has no memory for more data.
+    public boolean isProcessFull() {
+        return room != Long.MAX_VALUE;
+    }
+
     /// The limit of the data's weight that is in force.
     public long limit(long memoryMax) {
         var lower = max;

@@ -16,6 +16,7 @@ import io.minidote.state.Slot;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /// The rules for merging the objects at a key with those of another replica.
 ///
@@ -32,8 +33,12 @@ import java.util.Optional;
 /// other side. A later update has seen the deletion, so a copy with it has the deletion, too.
 final class KeyMerge {
 
+    /// The room for the result is checked if two objects have this weight together.
+    private static final long LARGE = 1 << 20;
+
     private final Optional<LostWrites> lostWrites;
     private final VectorClock theirs;
+    private final LongPredicate fits;
 
     /// The writes that lose at the current key.
     private Optional<LostWrites> losing;
@@ -46,13 +51,17 @@ final class KeyMerge {
 
     private long unlistedWrites;
 
-    KeyMerge(Optional<LostWrites> lostWrites, VectorClock theirs) {
+    /// @param fits whether the process has room for this many more bytes
+    KeyMerge(Optional<LostWrites> lostWrites, VectorClock theirs, LongPredicate fits) {
+        this.fits = fits;
         this.lostWrites = lostWrites;
         this.theirs = theirs;
         losing = lostWrites.map(LostWrites::tentative);
     }
 
     /// Returns `there` itself if the merge changes nothing in it.
+    ///
+    /// @throws MergeRefused if the memory has no room for the result
     Slot merge(Location location, Slot here, VectorClock mine, Slot there) {
         var left = without(here, there, mine);
         var right = without(there, here, theirs);
@@ -87,6 +96,10 @@ final class KeyMerge {
         var there = right.get(key.type());
         if (here.equals(there)) {
             return merged;
+        }
+        var weight = here.weight() + there.weight();
+        if (weight >= LARGE && !theirs.covers(mine)) {
+            MergeRefused.requireRoom(fits, weight);
         }
         // The result shares the unchanged parts of the other object, which is mostly the newer one.
         var after =

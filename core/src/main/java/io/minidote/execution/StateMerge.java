@@ -20,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,8 @@ public final class StateMerge {
     /// Maximum number of names that count as [new][NewNames]. Others count as old, which is safe.
     private static final int MOST_NEW = 100_000;
 
+    private static final long CHECK_EVERY = 1 << 20;
+
     /// A part of a round.
     private interface Task {
         /// Merges a few keys, and returns whether more are left.
@@ -51,6 +54,11 @@ public final class StateMerge {
     private final View theirs;
     private final WorkingState result;
     private final KeyMerge keyMerge;
+    private final LongPredicate fits;
+
+    /// The weight of the keys that were changed since the room was checked.
+    private long unchecked = CHECK_EVERY;
+
     private final @Nullable Fragments fragments;
 
     /// The time at which the keys of the other state were counted.
@@ -88,7 +96,8 @@ public final class StateMerge {
         result = new WorkingState(state, theirs.objects());
         counted = result.builder().counted();
         result.builder().countAt(counted.max(state.builder().counted()), _ -> {});
-        keyMerge = new KeyMerge(state.lostWrites(), theirs.clock());
+        fits = theirs.objects().layout().fits();
+        keyMerge = new KeyMerge(state.lostWrites(), theirs.clock(), fits);
         theirs.objects().buckets().forEach(bucket -> round.add(walkTheirs(bucket)));
         state.objects().buckets().forEach(bucket -> round.add(walkMine(bucket)));
         state.observe(this::changed);
@@ -109,6 +118,7 @@ public final class StateMerge {
     /// @param out receives the objects of the result. A later one replaces an earlier one, and an
     ///   empty one removes it
     /// @return whether the result is complete; then [#finish] must come before the next update
+    /// @throws MergeRefused if the memory has no room for the result
     public boolean slice(VectorClock mine, long budget, Consumer<Objects.Entry<?, ?, ?>> out) {
         this.mine = mine;
         this.out = out;
@@ -235,6 +245,7 @@ public final class StateMerge {
     private void merge(Location location, Slot own, Slot there, Slot before) {
         var merged = mine.isEmpty() ? there : keyMerge.merge(location, own, mine, there);
         if (merged != before) {
+            checkRoom(merged);
             result.replace(location, before, merged);
         }
         merged.forEachSince(before, location, out);
@@ -244,6 +255,14 @@ public final class StateMerge {
         }
         work += KEY_WORK + own.weight() + there.weight();
         owed--;
+    }
+
+    private void checkRoom(Slot merged) {
+        unchecked += KEY_WORK + merged.weight();
+        if (unchecked >= CHECK_EVERY) {
+            unchecked = 0;
+            MergeRefused.requireRoom(fits, CHECK_EVERY);
+        }
     }
 
     private void noteName(Location location, Slot own, Slot merged) {

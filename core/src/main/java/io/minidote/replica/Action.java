@@ -117,6 +117,11 @@ public sealed interface Action {
     /// Discards the content of all [Draft]s so far.
     record DropDraft() implements Action {}
 
+    /// Drops this replica with its data, merges the received state from files, and continues as the
+    /// same replica. All its appends are persisted. The first step afterwards gets
+    /// [Input.MergedInPlace] or [Input.NotMerged].
+    record MergeInPlace(SavedState own, MergePlan plan) implements Action {}
+
     /// Logs a message for the operator.
     record Note(String text) implements Action {}
 

@@ -12,6 +12,8 @@ import io.minidote.comparison.ComparisonSettings;
 import io.minidote.comparison.HashJob;
 import io.minidote.crdt.Key;
 import io.minidote.membership.Bans;
+import io.minidote.state.Location;
+import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import io.minidote.state.StrongRule;
 import io.minidote.transaction.Transaction;
@@ -303,6 +305,19 @@ public sealed interface Input {
 
     /// An [Action.Draft] has been carried out.
     record Drafted(long slice) implements Input {}
+
+    /// This replica continues with the result of an [Action.MergeInPlace].
+    ///
+    /// @param fragments see [io.minidote.eviction.Fragments]
+    record MergedInPlace(ReplicaId donor, LostWrites lost, List<Location> fragments)
+            implements Input {}
+
+    /// An [Action.MergeInPlace] has failed, and this replica has its own data again.
+    ///
+    /// @param lacksMemory false if a file was the cause
+    /// @param pause the time without clients
+    record NotMerged(MergePlan plan, String why, boolean lacksMemory, Duration pause)
+            implements Input {}
 
     /// An operator states that all nodes for which this replica waits have no data or never return.
     /// It founds the cluster, or continues with its own data.

@@ -76,6 +76,13 @@ public final class LostWrites {
         return new LostWrites(self, delivered);
     }
 
+    /// A list with the same writes, for a replica with another clock.
+    public LostWrites copy(Supplier<VectorClock> clock) {
+        var copy = new LostWrites(self, clock);
+        copy.addAll(this);
+        return copy;
+    }
+
     public void addAll(LostWrites others) {
         count += others.count - others.latest.size();
         others.latest.forEach(noted -> note(noted.dot(), noted.write()));

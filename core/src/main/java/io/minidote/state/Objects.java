@@ -52,7 +52,7 @@ public final class Objects implements Weighed {
     final HybridTime counted;
 
     /// The builder that made them, if it may continue in place.
-    private final Optional<ObjectsBuilder> maker;
+    private volatile Optional<ObjectsBuilder> maker;
 
     Objects(
             PersistentMap<Bytes, KeyMap<Slot>> buckets,
@@ -86,6 +86,23 @@ public final class Objects implements Weighed {
     public void takeBack(String why) {
         takenBack = why;
         buckets = null;
+        maker = Optional.empty();
+    }
+
+    /// A copy of some buckets that shares no memory with the others. A read of any other bucket
+    /// throws [TakenBack]; the counts remain.
+    public Objects only(Predicate<Bytes> isKept, String why) {
+        var kept = PersistentMap.<Bytes, KeyMap<Slot>>empty().builder();
+        all().forEach((name, keys) -> {
+            if (isKept.test(name)) {
+                var copy = KeyMap.<Slot>empty().edit(kept);
+                keys.forEach(copy::put);
+                kept.put(name, copy.build());
+            } else {
+                kept.put(name, new DroppedKeys(keys.size(), why));
+            }
+        });
+        return new Objects(kept.build(), weight, counts, counted, Optional.empty());
     }
 
     PersistentMap<Bytes, KeyMap<Slot>> all() {

@@ -109,6 +109,12 @@ public final class ObjectsBuilder implements Weighed {
         return this;
     }
 
+    /// All objects, for the next caller of [Objects#resume]. The present one must not continue.
+    public Objects handOver() {
+        isResumed = false;
+        return build();
+    }
+
     boolean resumes(Objects objects) {
         var resumes = !isResumed && objects == built;
         isResumed |= resumes;

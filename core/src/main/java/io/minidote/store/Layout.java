@@ -12,7 +12,7 @@ import java.util.function.LongPredicate;
 /// @param poisons whether freed memory is overwritten, so that a test notices any use of it
 /// @param wantsCollection called repeatedly while much unreachable memory waits for a garbage
 ///   collection
-/// @param fits whether the memory has room for this weight of the data and a peer's state together
+/// @param fits whether the process has room for this many more bytes of a peer's state
 public record Layout(
         int tableFrom,
         int chunkBytes,

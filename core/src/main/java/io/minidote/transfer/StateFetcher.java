@@ -6,6 +6,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.broadcast.Transit;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Status;
@@ -37,6 +38,11 @@ public final class StateFetcher {
     /// Number of intervals before the next transfer, after a state that did not fit.
     private static final int PATIENCE = 30;
 
+    /// After a long attempt the wait is longer by this factor, up to a number of intervals.
+    private static final int REST_TO_WORK = 10;
+
+    public static final int LONGEST_REST = 900;
+
     private final ExchangeLimits limits;
     private final Transit transit;
     private final MemoryLimit memory;
@@ -48,6 +54,11 @@ public final class StateFetcher {
     private Optional<String> refusal = Optional.empty();
 
     private boolean lacksMemory;
+
+    /// The clock of that state. The refusal lapses when its updates have arrived as frames.
+    private Optional<VectorClock> refused = Optional.empty();
+
+    private Instant attemptBegan = Instant.EPOCH;
 
     /// The reason why the latest attempt has ended early, and its number at the donor.
     private Optional<String> failure = Optional.empty();
@@ -102,6 +113,11 @@ public final class StateFetcher {
     /// The transfer in progress.
     public Optional<Status.Transfer> transfer() {
         return Optional.ofNullable(current).filter(it -> it.step != Step.FOUND).map(Fetch::status);
+    }
+
+    /// Bytes of the current state that have arrived.
+    public long fileBytes() {
+        return current == null ? 0 : current.meter.bytes();
     }
 
     /// Bytes of states that were received.
@@ -194,6 +210,7 @@ public final class StateFetcher {
     }
 
     private Fetch attempt(ReplicaId donor) {
+        attemptBegan = now;
         current = new Fetch(++attempts, donor, new TransferMeter(limits, now), now);
         return current;
     }
@@ -423,6 +440,13 @@ public final class StateFetcher {
         return Optional.of(fetch.donor);
     }
 
+    /// The incarnation before this one has fetched a state of `donor`.
+    public void mergedInPlace(ReplicaId donor) {
+        whole++;
+        lastDonor = Optional.of(donor);
+        logKeptUntil = now.plus(intervals(TransferMeter.KEPT));
+    }
+
     public void failed(Input.FetchFailed failed) {
         if (current != null && current.attempt == failed.attempt()) {
             switch (failed.cause()) {
@@ -431,11 +455,8 @@ public final class StateFetcher {
                     notBefore = now.plus(intervals(pauseAfterDamage));
                     pauseAfterDamage = Math.min(2 * pauseAfterDamage + 1, PATIENCE);
                 }
-                case MEMORY -> refuse(failed.why(), "raise memory.max");
-                case DISK_FULL -> {
-                    refuse(failed.why(), "give the disk more room");
-                    lacksMemory = false;
-                }
+                case MEMORY -> refuse(failed.why() + "; raise memory.max", true);
+                case DISK_FULL -> refuse(failed.why() + "; give the disk more room", false);
             }
         }
     }
@@ -443,11 +464,6 @@ public final class StateFetcher {
     /// Makes the file, unless it was dropped, the snapshot of the [Action.Adopt] that follows.
     public void keepFile() {
         releaseFile(new Action.KeepState());
-    }
-
-    /// Frees the room of the file, for the snapshot of a merge.
-    public void dropFile() {
-        releaseFile(new Action.DropState());
     }
 
     private void releaseFile(Action action) {
@@ -461,20 +477,43 @@ public final class StateFetcher {
 
     /// The state is merged or discarded.
     public void done() {
-        dropFile();
+        releaseFile(new Action.DropState());
         current = null;
         retriesUntil = now;
     }
 
     /// Ends the attempt because the state does not fit, and postpones the next one.
-    public void refuse(String reason, String remedy) {
-        if (current != null) {
-            var why = "the state of %s does not fit: %s".formatted(current.donor, reason);
-            end(current, why + "; " + remedy);
-            refusal = Optional.of(why);
-            lacksMemory = true;
-            notBefore = now.plus(intervals(PATIENCE));
+    ///
+    /// @param reason with its remedy
+    public void refuse(String reason, boolean isOfMemory) {
+        var fetch = current;
+        if (fetch != null) {
+            refused(
+                    fetch.donor,
+                    fetch.clock,
+                    reason,
+                    isOfMemory,
+                    Duration.between(attemptBegan, now));
+            cancel(fetch);
         }
+    }
+
+    /// The same for an attempt that is over, and has taken this long.
+    public void refused(
+            ReplicaId donor,
+            Optional<VectorClock> clock,
+            String reason,
+            boolean isOfMemory,
+            Duration took) {
+        var why = "the state of %s does not fit: %s".formatted(donor, reason);
+        note(why);
+        failures++;
+        failure = Optional.of(why);
+        refusal = failure;
+        refused = clock;
+        lacksMemory = isOfMemory;
+        var rest = REST_TO_WORK * took.dividedBy(limits.retryAfter());
+        notBefore = now.plus(intervals(Math.clamp(rest, PATIENCE, LONGEST_REST)));
     }
 
     private void fail(Fetch fetch, String reason) {
@@ -508,6 +547,9 @@ public final class StateFetcher {
 
     public void tick(Instant now) {
         this.now = now;
+        if (refusal.isPresent() && refused.filter(context.delivered()::covers).isPresent()) {
+            refusal = Optional.empty();
+        }
         var fetch = current;
         if (fetch == null) {
             return;

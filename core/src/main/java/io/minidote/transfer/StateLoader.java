@@ -56,10 +56,7 @@ public final class StateLoader {
 
     /// Whether the next chunk is to be passed to [#accept]. After the first no, none is.
     public boolean wants(int chunkBytes) {
-        if (reader != null
-                && chunks > 0
-                && !fitsBesideData(
-                        reader.weight() - reader.sharedWeight() + (long) COPIES * chunkBytes)) {
+        if (reader != null && chunks > 0 && !layout.fits().test((long) COPIES * chunkBytes)) {
             reader = null;
         }
         return reader != null;
@@ -114,13 +111,11 @@ public final class StateLoader {
     }
 
     /// A state that weighs no more than the data always fits: a replica at its limit must be able
-    /// to catch up.
+    /// to catch up. Removals that the donor lacks may take as much again from it.
     private boolean fits(long weight) {
-        return memory.fits(weight) || weight <= weightHere();
-    }
-
-    private boolean fitsBesideData(long weight) {
-        var here = weightHere();
-        return here == 0 || layout.fits().test(here + weight);
+        var most = Math.max(weightHere(), memory.max() + memory.reserve());
+        return weight <= most
+                || (weight - most <= most
+                        && !header.orElseThrow().view().clock().covers(published.get().clock()));
     }
 }

@@ -383,6 +383,10 @@ class PeerCodecTest {
                         "32fffffffffffffffe",
                         new PeerMessage.ShownClock(-2, VectorClock.EMPTY.with(A, 7)),
                         "33fffffffffffffffe010107",
+                        new PeerMessage.AskToPause(-2),
+                        "57fffffffffffffffe",
+                        new PeerMessage.MayPause(-2),
+                        "58fffffffffffffffe",
                         new PeerMessage.Ready(true),
                         "3401")
                 .forEach((message, hex) -> {

@@ -2,7 +2,6 @@ package io.minidote.engine;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
-import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.Frame;
@@ -14,6 +13,8 @@ import io.minidote.codec.PeerCodec;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
+import io.minidote.execution.InPlaceMerge;
+import io.minidote.execution.MergeRefused;
 import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
 import io.minidote.replica.Action;
@@ -39,12 +40,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /// A few replicas in one thread, for facts about them: time passes and messages arrive when the
 /// test says so. What a hostile world does to them is the simulator's business.
@@ -101,6 +105,15 @@ final class Cluster {
         long told;
 
         boolean holdDisk;
+
+        /// The merge in place that is due. It waits for the test if `holdMerge`.
+        Optional<Action.MergeInPlace> paused = Optional.empty();
+
+        boolean holdMerge;
+
+        /// For each merge in place, whether it was a replay.
+        final List<Boolean> replays = new ArrayList<>();
+
         boolean renew;
         boolean startOver;
 
@@ -233,7 +246,7 @@ final class Cluster {
                                     step(
                                             new Input.Fetched(
                                                     fetch,
-                                                    read(fetch),
+                                                    read(fetch.origin(), fetch.from()),
                                                     wholeFrom.getOrDefault(fetch.origin(), 1L))));
                     case Action.OfTransfer work -> transfers.perform(work);
                     case Action.Draft(var slice, _, _) ->
@@ -248,6 +261,12 @@ final class Cluster {
                     case Action.KeepState() -> transfers.drop();
                     case Action.Adopt(var adopted) -> adopt(adopted);
                     case Action.Save(var save) -> saved = save;
+                    case Action.MergeInPlace merge -> {
+                        paused = Optional.of(merge);
+                        if (!holdMerge) {
+                            fetched.add(this::mergeInPlace);
+                        }
+                    }
                     case Action.Note(var text) -> notes.add(text);
                     case Action.Renew(var why) -> renew = true;
                     case Action.StartOver(var why, _) -> startOver = true;
@@ -266,6 +285,50 @@ final class Cluster {
                     step(result);
                 }
             });
+        }
+
+        void mergeInPlace() {
+            var merge = paused.orElseThrow();
+            paused = Optional.empty();
+            var source =
+                    new InPlaceMerge.Source() {
+                        @Override
+                        public Supplier<Optional<Bytes>> theirs() {
+                            return each(transfers.received.iterator());
+                        }
+
+                        @Override
+                        public Supplier<Optional<Bytes>> mine() {
+                            return each(SavedCodec.chunks(merge.own()).iterator());
+                        }
+
+                        private static Supplier<Optional<Bytes>> each(Iterator<Bytes> chunks) {
+                            return () ->
+                                    chunks.hasNext()
+                                            ? Optional.of(chunks.next())
+                                            : Optional.empty();
+                        }
+
+                        @Override
+                        public List<Frame> frames(ReplicaId origin, long from, int bytes) {
+                            return read(origin, from);
+                        }
+
+                        @Override
+                        public void dropped() {}
+                    };
+            Input outcome;
+            try {
+                var result = new InPlaceMerge(merge.plan(), source, layout, _ -> true).run();
+                adopt(result.state());
+                replays.add(result.isReplayed());
+                outcome = result.input();
+            } catch (MergeRefused refused) {
+                outcome = new Input.NotMerged(merge.plan(), refused.why(), true, Duration.ZERO);
+            }
+            transfers.drop();
+            restart();
+            step(outcome);
         }
 
         private void adopt(SavedState adopted) {
@@ -292,13 +355,13 @@ final class Cluster {
         }
 
         /// Like the real log, nothing where no frame begins at the place asked for.
-        private List<Frame> read(AntiEntropy.Fetch fetch) {
-            if (fetch.from() < wholeFrom.getOrDefault(fetch.origin(), 1L)) {
+        private List<Frame> read(ReplicaId origin, long from) {
+            if (from < wholeFrom.getOrDefault(origin, 1L)) {
                 return List.of();
             }
             return log.stream()
-                    .filter(frame -> frame.first().replica().equals(fetch.origin()))
-                    .filter(frame -> frame.first().counter() >= fetch.from())
+                    .filter(frame -> frame.first().replica().equals(origin))
+                    .filter(frame -> frame.first().counter() >= from)
                     .limit(100)
                     .toList();
         }

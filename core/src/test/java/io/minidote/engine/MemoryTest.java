@@ -182,7 +182,11 @@ class MemoryTest {
         cluster.settle();
         assertThat(a.view.objects().weight()).isBetween(MAX + RESERVE, MAX + RESERVE + 2_000);
         assertThat(memory(a).droppedFrames()).isPositive();
-        assertThat(a.notes).filteredOn(note -> note.contains("memory.max")).hasSize(1);
+        assertThat(a.notes)
+                .filteredOn(note -> note.contains("memory.max"))
+                .satisfiesExactly(
+                        note -> assertThat(note).contains("is dropped"),
+                        note -> assertThat(note).contains("does not fit"));
         a.update(
                 IntStream.range(0, count)
                         .mapToObj(MemoryTest::delete)
@@ -212,10 +216,8 @@ class MemoryTest {
         assertThat(a.view.objects().size(BUCKET)).isEqualTo(count);
         assertThat(a.notes)
                 .anyMatch(note ->
-                        note.startsWith("the state of b#2 is not taken over: the data would weigh ")
-                                && note.endsWith(
-                                        "more than memory.max and memory.reserve (100000 + 20000):"
-                                                + " remove data here, or raise memory.max"));
+                        note.equals(
+                                "the state of b#2 does not fit: the merged data would weigh more than memory.max and memory.reserve (100000 + 20000); remove data, or raise memory.max"));
         a.update(
                 IntStream.range(0, count)
                         .mapToObj(MemoryTest::delete)

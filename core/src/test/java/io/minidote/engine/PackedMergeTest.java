@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.ScoredSet;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.Release;
@@ -12,6 +13,8 @@ import io.minidote.replica.Change;
 import io.minidote.state.DedupWindow;
 import io.minidote.store.Layout;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /// A merge passes over packed objects only if they are equal, dots included.
@@ -24,6 +27,36 @@ class PackedMergeTest {
     private static void add(Machine machine, String set, String member) {
         machine.update(
                 new Change<>(set(set), new AddWinsSet.Operation.Add(List.of(Bytes.of(member)))));
+    }
+
+    @Test
+    void largeCollectionsMergeInSeveralBatches() {
+        var cluster = Cluster.running("a", "b");
+        var a = cluster.machine("a");
+        var b = cluster.machine("b");
+        var scored = new Key<>(Bytes.of("bucket"), Bytes.of("scored"), ScoredSet.TYPE);
+        cluster.isolate("b");
+        for (var i = 0; i < 900; i++) {
+            for (var machine : List.of(a, b)) {
+                var member = "m".repeat(3_000) + (machine == a ? i : i + 300);
+                add(machine, "set", member);
+                machine.update(
+                        new Change<>(
+                                scored,
+                                new ScoredSet.Operation.Add(
+                                        new TreeMap<>(
+                                                Map.of(
+                                                        Bytes.of(member),
+                                                        new ScoredSet.Score(i))))));
+            }
+        }
+        var merging = new WorkingState(a.view, DedupWindow.USUAL, Release.ANNOUNCED);
+        TransferScenario.merge(merging, a.view.clock(), b.view);
+        cluster.heal("b");
+        cluster.settle();
+        assertThat(merging.get(set("set")).size()).isEqualTo(1_200);
+        assertThat(merging.get(set("set")).equals(a.view.read(set("set")))).isTrue();
+        assertThat(merging.get(scored).value().equals(a.view.read(scored).value())).isTrue();
     }
 
     @Test

@@ -9,7 +9,6 @@ import io.minidote.engine.Cluster.Machine;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
-import io.minidote.store.Layout;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -83,24 +82,5 @@ class SlicedMergeTest extends TransferScenario {
         assertThat(wanted)
                 .contains(new Action.KeepState())
                 .doesNotContain(new Action.DropState(), new Action.DropDraft());
-    }
-
-    @Test
-    void aStateWithoutRoomBesideTheDataIsRefusedUntilThereIsSome() {
-        var cluster = behind();
-        var room = new AtomicInteger(5_000);
-        cluster.layout = Layout.VALUES.within(weight -> weight <= room.get());
-        var b = cluster.machine("b");
-        b.restart();
-        b.update(increment(1));
-        b.wanted.clear();
-        heal(cluster);
-        assertThat(adopted(b)).isFalse();
-        assertThat(b.notes).anyMatch(note -> note.contains("run minidote rebuild here"));
-
-        room.set(Integer.MAX_VALUE);
-        cluster.pass(40_000);
-        cluster.settle();
-        assertConverged(cluster);
     }
 }

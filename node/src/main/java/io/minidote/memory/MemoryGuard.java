@@ -38,6 +38,7 @@ public final class MemoryGuard {
 
     private final MemoryPlan plan;
     private final long oldRoom;
+    private final MergeRoom mergeRoom;
     private final LongConsumer limitData;
 
     private volatile @Nullable MemoryUse use;
@@ -48,10 +49,8 @@ public final class MemoryGuard {
     private volatile long pausedAt;
     private long pausedNanos;
 
-    private Data data = new Data(0, 0, false, false, false);
-
-    /// Whether old versions of a long reader remain.
-    private boolean hadLongReader;
+    private Data data = new Data(0, 0, false);
+    private volatile boolean isMerging;
 
     private boolean clientReads;
     private boolean isFull;
@@ -75,6 +74,7 @@ public final class MemoryGuard {
     /// @param limitData receives the weight beyond which the data may not grow, or [Long#MAX_VALUE]
     public MemoryGuard(MemoryPlan plan, long oldRoom, LongConsumer limitData) {
         this.plan = plan;
+        mergeRoom = new MergeRoom(plan);
         this.oldRoom = oldRoom;
         this.limitData = limitData;
     }
@@ -83,9 +83,18 @@ public final class MemoryGuard {
     ///
     /// @param weight of the data
     /// @param old the bytes of replaced records in tables
-    /// @param hasLongReader whether a state transfer or a transaction keeps old versions
-    public record Data(
-            long weight, long old, boolean hasPeers, boolean isSaving, boolean hasLongReader) {}
+    /// @param hasReader whether a snapshot, a state transfer or a transaction keeps old versions
+    public record Data(long weight, long old, boolean hasReader) {}
+
+    /// Reports the begin or the end of a merge in place.
+    public void reportMerge(boolean isRunning) {
+        isMerging = isRunning;
+    }
+
+    /// Whether the node drops its data for a merge in place. All readers must end.
+    public boolean isMerging() {
+        return isMerging;
+    }
 
     public synchronized void reportData(Data reported, long now) {
         data = reported;
@@ -138,12 +147,12 @@ public final class MemoryGuard {
         var needed = measured.content() + Math.max(free, free / 2 + COPIES * largest);
         var lack = Math.max(needed, measured.heap() - plan.margin() / 2) - ceiling;
         var old = data.old();
-        var oldLimit = oldLimit();
+
         if (!isPaused || hasReader()) {
             hopefulAt = now;
             collections = 0;
         } else if (collections >= COLLECTIONS && now - hopefulAt >= FUTILE_NANOS) {
-            tolerate(old, oldLimit, lack, free);
+            tolerate(old, lack, free);
         }
         toleratedOld = Math.min(toleratedOld, old);
         toleratedLack = Math.min(toleratedLack, Math.max(0, lack) + free / 2);
@@ -154,27 +163,19 @@ public final class MemoryGuard {
         }
         // A pause ends only with some room, or the next one would begin at once.
         var spare = isPaused && needed + free / 4 > ceiling + toleratedLack;
-        pause(old - toleratedOld > oldLimit || lack > toleratedLack || spare, now);
-        isScarce = isPaused || old - toleratedOld > oldLimit / 2;
+        pause(old - toleratedOld > oldRoom || lack > toleratedLack || spare, now);
+        isScarce = isPaused || old - toleratedOld > oldRoom / 2;
         isExhausted = isFull && measured.content() > ceiling;
         isHeapTight = needed + free > ceiling;
     }
 
     private boolean hasReader() {
-        return data.isSaving() || data.hasLongReader() || clientReads;
+        return data.hasReader() || isMerging || clientReads;
     }
 
-    /// A snapshot ends soon, so updates rather wait for it than take the room of a later merge.
-    private long oldLimit() {
-        var besideMerge = Math.min(oldRoom, plan.oldVersionsBesideMerge(data.weight()));
-        hadLongReader =
-                data.hasLongReader() || clientReads || hadLongReader && data.old() > besideMerge;
-        return data.hasPeers() && !hadLongReader ? besideMerge : oldRoom;
-    }
-
-    private void tolerate(long old, long oldLimit, long lack, long free) {
-        if (old - toleratedOld > oldLimit) {
-            toleratedOld = old - oldLimit / 4;
+    private void tolerate(long old, long lack, long free) {
+        if (old - toleratedOld > oldRoom) {
+            toleratedOld = old - oldRoom / 4;
             return;
         }
         toleratedLack = Math.max(0, lack) + free / 2;
@@ -224,13 +225,8 @@ public final class MemoryGuard {
         return isHeapTight;
     }
 
-    /// The size that the heap and the tables may have together during a merge. It has no limit
-    /// unless a server measures the process.
-    public long heapAndTables() {
-        var measured = use;
-        return measured == null
-                ? Long.MAX_VALUE
-                : plan.limitOfMerge() - measured.jvm() - measured.buffers();
+    public MergeRoom mergeRoom() {
+        return mergeRoom;
     }
 
     /// Empty unless a server measures the process.

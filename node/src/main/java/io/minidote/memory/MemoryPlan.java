@@ -41,7 +41,7 @@ public record MemoryPlan(long total, long base, long data) {
             return new MemoryPlan(total, heap, half(heap));
         }
         var base = Math.min(heap, total / 2);
-        // The merge of a peer's state needs the data twice.
+        // Data in the heap needs as much again for the garbage collector.
         var data = Math.clamp(total / 2 - 384 * MIB, total / 4, Math.ceilDiv(2 * total, 5));
         return new MemoryPlan(
                 total,
@@ -63,12 +63,6 @@ public record MemoryPlan(long total, long base, long data) {
         return budget() / 100 * 90 - margin();
     }
 
-    /// The size at which a node gives up the state of a peer. It then needs an operator, so it
-    /// rather exceeds its [#aim].
-    long limitOfMerge() {
-        return budget() / 100 * 93;
-    }
-
     /// The room for the work that has begun when updates are paused.
     public long margin() {
         return 16 * MIB + budget() / 64;
@@ -77,13 +71,6 @@ public record MemoryPlan(long total, long base, long data) {
     /// An estimate of the JVM's own memory: code, classes, threads and the collector's tables.
     public static long jvm(long heap) {
         return 112 * MIB + heap / 32;
-    }
-
-    /// The room for replaced records that leaves room for a peer's state beside data of this
-    /// weight.
-    public long oldVersionsBesideMerge(long weight) {
-        var heap = 64 * MIB + Math.min(budget() / 16, 768 * MIB);
-        return Math.max(16 * MIB + budget() / 96, aim() - jvm(0) - heap - 2 * weight);
     }
 
     /// The room for replaced records in tables. A table keeps its memory, so the room for

@@ -78,6 +78,11 @@ public final class Administration {
     }
 
     private void run(String word, List<String> more, Consumer<Answer> answer) {
+        if (List.of("digest", "strong").contains(word)
+                && node.isStarted()
+                && node.memoryGuard().isMerging()) {
+            throw refusal("no %s now: this node is merging the state of another one", word);
+        }
         switch (word) {
             case "status", "members", "lost", "verify" -> report(word, more, answer);
             case "rebuild" -> rebuild(more, answer);

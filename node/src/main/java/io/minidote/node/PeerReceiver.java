@@ -124,6 +124,7 @@ final class PeerReceiver implements Link.Receiver {
                     node.readiness.told(peer, told);
             case PeerMessage.Updates _, PeerMessage.Brief _ when node.memory.holdsBackPeers() ->
                     node.mailbox.countDropped();
+            case PeerMessage _ when node.memory.isMerging() -> node.mailbox.countDropped();
             default -> node.mailbox.offer(new Input.Received(envelope), length);
         }
     }

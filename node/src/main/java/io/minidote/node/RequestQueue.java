@@ -3,6 +3,7 @@ package io.minidote.node;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
+import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
 import io.minidote.runtime.PendingCall;
 import java.util.concurrent.locks.LockSupport;
@@ -39,7 +40,7 @@ final class RequestQueue {
             answer.accept(new Response.OutOfMemory(data, data));
             return;
         }
-        if (here.memory.isPaused() && !awaitMemory(here)) {
+        if (here.memory.isPaused() && !here.memory.isMerging() && !awaitMemory(here)) {
             refuse(here, answer, withoutMemory(here.memory));
             return;
         }
@@ -99,6 +100,15 @@ final class RequestQueue {
     /// @return whether the mailbox has accepted it; if not, it is answered
     private static boolean offer(
             NodeRuntime here, Consumer<Response> answer, Input.Request request) {
+        if (here.memory.isMerging() && here.serving() instanceof Serving.NotYet(var progress)) {
+            answer.accept(
+                    here.loop
+                            .status()
+                            .filter(_ -> request instanceof Input.Inspect)
+                            .<Response>map(Response.Inspected::new)
+                            .orElse(new Response.Loading(progress)));
+            return false;
+        }
         switch (here.mailbox.offer(request)) {
             case TAKEN -> {
                 return true;

@@ -276,7 +276,7 @@ public final class Archive {
         }
     }
 
-    private void write(Incarnation incarnation, SavedState saved) throws IOException {
+    void write(Incarnation incarnation, SavedState saved) throws IOException {
         var began = clock.now();
         var worked = SnapshotPace.workNanos();
         incarnation
@@ -520,6 +520,9 @@ public final class Archive {
     }
 
     private void prune(Incarnation incarnation, VectorClock stable, Retention retention) {
+        if (options.memory().isMerging()) {
+            return; // it reads the log
+        }
         try {
             var from =
                     incarnation

@@ -2,6 +2,8 @@ package io.minidote.runtime;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
+import io.minidote.base.Bytes;
+import io.minidote.limit.Limit;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.KeyChange;
@@ -30,6 +32,7 @@ import java.util.function.Consumer;
 /// in the order of the replica's actions. The view comes first, so a client finds its update in the
 /// view when it gets the reply.
 public final class ClientGateway {
+    private static final Bytes INTERNAL = Bytes.of("minidote:");
 
     private volatile View view = View.EMPTY;
     private volatile Serving serving = new Serving.NotYet("starting");
@@ -113,6 +116,30 @@ public final class ClientGateway {
         if (newest.move().hasMoved()) {
             endWatches(new Response.Refused(newest.move().redirection(Slots.NONE)));
         }
+    }
+
+    /// Keeps only the internal buckets, such as the users, while no client is served.
+    void dropData(String why) {
+        var last = view;
+        var rest =
+                last.objects()
+                        .only(
+                                bucket ->
+                                        bucket.startsWith(INTERNAL) && !bucket.equals(Limit.BUCKET),
+                                why);
+        view =
+                new View(
+                        last.clock(),
+                        last.stable(),
+                        last.time(),
+                        rest,
+                        last.membership(),
+                        last.answers(),
+                        last.level(),
+                        View.NEVER,
+                        last.strong(),
+                        last.move());
+        noticed(new KeyChange.AnyKey());
     }
 
     void open() {

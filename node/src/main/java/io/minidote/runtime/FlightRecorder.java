@@ -105,6 +105,8 @@ final class FlightRecorder {
             case Input.Strong _ -> Entry.of("strong");
             case Input.OfGroup _ -> Entry.of("group");
             case Input.Drafted _ -> Entry.of("drafted");
+            case Input.MergedInPlace _ -> Entry.of("merged in place");
+            case Input.NotMerged _ -> Entry.of("not merged");
             case Input.Capture() -> Entry.of("capture");
             case Input.FoundCluster() -> Entry.of("found");
             case Input.Forget forget ->

@@ -2,7 +2,6 @@ package io.minidote.runtime;
 
 import io.minidote.codec.SavedCodec;
 import io.minidote.engine.Replica;
-import io.minidote.memory.MergeRoom;
 import io.minidote.state.SavedState;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.OperationLog;
@@ -20,7 +19,8 @@ import java.util.function.Consumer;
 /// An incarnation of a node: its replica with log and snapshots, from recovery to the end.
 ///
 /// A process nearly always has one. Another begins as a new replica if the dots of this one may
-/// have been given out before, and as the same replica if a fetched state did not fit on the disk.
+/// have been given out before, and as the same replica after a merge in place, or if a fetched
+/// state did not fit on the disk.
 ///
 /// @param number counts the incarnations of a process, from 1
 /// @param replayedBytes the size of the log behind the newest snapshot
@@ -62,7 +62,7 @@ public record Incarnation(
             int number, NodeStorage storage, RuntimeOptions options, Consumer<String> note)
             throws IOException {
         var snapshots = Snapshots.open(storage.snapshots());
-        var layout = layout().within(weight -> mergeRoom(options).fits(weight));
+        var layout = layout().within(options.memory().mergeRoom()::fitsBeside);
         var saved =
                 snapshots
                         .readNewest(
@@ -73,6 +73,18 @@ public record Incarnation(
                                 },
                                 stored -> read(stored, layout, note))
                         .orElseGet(() -> SavedState.nothing(layout));
+        return from(saved, snapshots, number, storage, options, note);
+    }
+
+    /// Begins with the content of the newest snapshot, and the log behind it.
+    static Incarnation from(
+            SavedState saved,
+            Snapshots snapshots,
+            int number,
+            NodeStorage storage,
+            RuntimeOptions options,
+            Consumer<String> note)
+            throws IOException {
         var settings = options.replica().apply(nonZero());
         var replica =
                 new Replica(
@@ -99,11 +111,16 @@ public record Incarnation(
                 : LAYOUT;
     }
 
-    private static MergeRoom mergeRoom(RuntimeOptions options) {
-        return new MergeRoom(
-                Runtime.getRuntime().maxMemory(),
-                OutsideChunks.used(),
-                options.memory().heapAndTables());
+    /// The same files with an empty replica, which is never stepped.
+    Incarnation withoutData(NodeStorage storage, RuntimeOptions options) {
+        return new Incarnation(
+                number,
+                new Replica(
+                        storage.replica(), options.replica().apply(nonZero()), SavedState.NOTHING),
+                log,
+                snapshots,
+                0,
+                0);
     }
 
     /// Random, for the names of new replicas and transfers.

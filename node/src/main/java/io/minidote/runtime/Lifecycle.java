@@ -5,6 +5,7 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.link.Link;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.state.SavedState;
 import io.minidote.storage.StateFiles;
 import java.io.IOException;
 import java.util.Optional;
@@ -110,18 +111,51 @@ final class Lifecycle {
     // --- for the thread that takes a turn
 
     void endIncarnation(String progress, Response answer) throws IOException {
+        endWork(progress, answer);
+        incarnation.log().close();
+    }
+
+    /// Ends the incarnation and forgets its replica, but leaves its log open.
+    void endForMerge(String progress) throws IOException {
+        endWork(progress, answerAtRestart(progress));
+        incarnation = incarnation.withoutData(storage, options);
+    }
+
+    /// A strong request that waits may still be carried out. One that waits for copies has been.
+    Response answerAtRestart(String why) {
+        return gateway.view().strong().isEmpty() && options.copies().isLocal()
+                ? new Response.Loading(why)
+                : new Response.Stopped(why);
+    }
+
+    private void endWork(String progress, Response answer) throws IOException {
         gateway.shut(progress);
         answerAll(answer);
         over = incarnation.number();
         archive.giveUp();
         transfers.close();
         strong.group().close();
-        incarnation.log().close();
     }
 
     /// Reads the next incarnation from the disk.
     void recover() throws IOException {
-        incarnation = Incarnation.recover(incarnation.number() + 1, storage, options, LOG::info);
+        begin(Incarnation.recover(incarnation.number() + 1, storage, options, LOG::info));
+    }
+
+    /// The same if the content of the newest snapshot is in memory.
+    void continueWith(SavedState newest) throws IOException {
+        begin(
+                Incarnation.from(
+                        newest,
+                        incarnation.snapshots(),
+                        incarnation.number() + 1,
+                        storage,
+                        options,
+                        LOG::info));
+    }
+
+    private void begin(Incarnation next) {
+        incarnation = next;
         strong = new GroupHost(this);
         transfers = TransferThreads.files(this);
     }

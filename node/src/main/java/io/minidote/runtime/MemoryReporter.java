@@ -12,14 +12,13 @@ final class MemoryReporter {
     private final Lifecycle node;
     private long reportedAt = System.nanoTime();
     private boolean hasReader;
-    private boolean hasPeers;
 
     MemoryReporter(Lifecycle node) {
         this.node = node;
     }
 
     void inspected(Status status) {
-        hasPeers = status.members().size() > 1;
+
         // New transactions may follow each other for ever, and removals must get their turn.
         hasReader =
                 status.openTransactions() > 0 && !node.options.memory().isOverdue(System.nanoTime())
@@ -40,11 +39,7 @@ final class MemoryReporter {
         }
         guard.reportData(
                 new MemoryGuard.Data(
-                        objects.weight(),
-                        tables.oldBytes(),
-                        hasPeers,
-                        node.archive.isSaving(),
-                        hasReader),
+                        objects.weight(), tables.oldBytes(), node.archive.isSaving() || hasReader),
                 now);
     }
 }

@@ -68,6 +68,7 @@ final class Turns {
 
     private Optional<String> renewing = Optional.empty();
     private Optional<Action.StartOver> startingOver = Optional.empty();
+    private Optional<MergeRestart> merging = Optional.empty();
 
     /// The latest pause of [#pacing] that the replica has been told.
     private long toldPause;
@@ -100,6 +101,10 @@ final class Turns {
 
     /// The first step of an incarnation. Room comes first: a lone replica founds at once.
     void begin() throws IOException {
+        begin(List.of());
+    }
+
+    private void begin(List<Input> more) throws IOException {
         node.archive.begin(node.incarnation(), node.writer.appendedBytes());
         toldPause = 0;
         var inputs = new ArrayList<Input>();
@@ -113,6 +118,7 @@ final class Turns {
         inputs.add(new Input.Expelled(toldExpelled));
         node.transfers.find().ifPresent(inputs::add);
         inputs.addAll(holds.values());
+        inputs.addAll(more);
         node.gateway.evaluation.ifPresent(inputs::add);
         if (node.link.isPresent()) {
             inputs.add(new Input.CheckIdentity(IDENTITY_CHECK));
@@ -137,6 +143,10 @@ final class Turns {
         }
         var room = node.writer.room();
         turn(room, node.mailbox.take(MOST_INPUTS, Math.min(room / 4, quota.bytes())));
+        if (merging.isPresent()) { // only here no caller holds any of the data
+            statusReader.membersChanged(node.incarnation().replica().status());
+            beginRecovered(List.of(merging.get().run()));
+        }
     }
 
     void turn(long room, List<Mailbox.Mail> mails) throws IOException {
@@ -331,6 +341,7 @@ final class Turns {
                 openIfReadable();
             }
             case Action.DropDraft() -> node.archive.dropDraft();
+            case Action.MergeInPlace merge -> merging = Optional.of(new MergeRestart(node, merge));
             case Action.Note(var text) -> LOG.info(text);
             case Action.Renew(var why) -> renewing = Optional.of(why);
             case Action.Adopt adopt ->
@@ -419,20 +430,20 @@ final class Turns {
         var why = "reading the data again: " + failed.getMessage();
         LOG.error(why, failed);
         holds.put(failed.held().update().replica(), new Input.Hold(failed.held()));
-        // A strong request that waits may still be carried out. One that waits for copies has been.
-        node.endIncarnation(
-                why,
-                node.gateway.view().strong().isEmpty() && node.options.copies().isLocal()
-                        ? new Response.Loading(why)
-                        : new Response.Stopped(why));
+        node.endIncarnation(why, node.answerAtRestart(why));
         beginIncarnation();
     }
 
     private void beginIncarnation() throws IOException {
         node.recover();
+        beginRecovered(List.of());
+    }
+
+    private void beginRecovered(List<Input> more) throws IOException {
         renewing = Optional.empty();
         startingOver = Optional.empty();
-        begin();
+        merging = Optional.empty();
+        begin(more);
         node.link.ifPresent(here ->
                 here.status()
                         .peers()

@@ -24,7 +24,7 @@ class MemoryGuardTest {
     }
 
     private void old(long old, boolean isSaving) {
-        guard.reportData(new MemoryGuard.Data(100 << 20, old << 20, false, isSaving, false), now);
+        guard.reportData(new MemoryGuard.Data(100 << 20, old << 20, isSaving), now);
     }
 
     private void collectFor(int seconds) {
@@ -76,15 +76,6 @@ class MemoryGuardTest {
         old(0, false);
         old(41, false);
         assertThat(guard.isPaused()).isTrue();
-    }
-
-    @Test
-    void onlyALongReaderTakesTheRoomOfAMerge() {
-        process(20, 160);
-        guard.reportData(new MemoryGuard.Data(128 << 20, 30 << 20, true, true, false), now);
-        assertThat(guard.isPaused()).isTrue();
-        guard.reportData(new MemoryGuard.Data(128 << 20, 30 << 20, true, true, true), now);
-        assertThat(guard.isPaused()).isFalse();
     }
 
     @Test

@@ -158,7 +158,7 @@ public final class Snapshots {
         return all;
     }
 
-    private StoredSnapshot stored(String name) throws IOException {
+    StoredSnapshot stored(String name) throws IOException {
         return new StoredSnapshot(disk, name, SnapshotFormat.logIndex(name), size(name));
     }
 

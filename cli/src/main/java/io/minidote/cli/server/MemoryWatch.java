@@ -7,6 +7,7 @@ import io.minidote.doors.sockets.Transport;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.memory.MemoryPlan;
 import io.minidote.memory.MemoryUse;
+import io.minidote.memory.MergeRoom;
 import io.minidote.replica.ReplicaAccess.Serving;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -113,9 +114,10 @@ final class MemoryWatch {
         }
     }
 
-    private void measure(G1Heap heap) {
-        var smallest = Long.parseLong(heap.option("MinHeapSize"));
-        while (true) {
+    /// @param smallest the least size of the heap
+    private record Meter(G1Heap heap, long smallest) implements MergeRoom.Meter {
+        @Override
+        public MemoryUse measure() {
             var size = heap.size();
             var resident = ResidentMemory.now();
             var use =
@@ -126,13 +128,24 @@ final class MemoryWatch {
                             Runtime.getRuntime().maxMemory(),
                             heap.outside(),
                             Transport.bufferBytes());
-            if (use.heap() <= smallest) {
-                use = use.withTouchedHeap();
-            }
+            return use.heap() <= smallest ? use.withTouchedHeap() : use;
+        }
+
+        @Override
+        public void collect() {
+            heap.collect();
+        }
+    }
+
+    private void measure(G1Heap heap) {
+        var meter = new Meter(heap, Long.parseLong(heap.option("MinHeapSize")));
+        while (true) {
+            var use = meter.measure();
             ceiling = use.heapWithin(plan.aim());
             FreeHeap.limitTo(use.heapWithin(plan.aim() + plan.margin()));
             var node = served;
             if (node != null) {
+                node.guard().mergeRoom().measureWith(meter);
                 report(node, use);
             }
             var isScarce = node != null && node.guard().isScarce();
@@ -151,6 +164,11 @@ final class MemoryWatch {
     private static void report(Served node, MemoryUse use) {
         var hasBackups = node.door().hasBackups();
         node.guard().reportProcess(use, hasBackups, System.nanoTime());
+        if (hasBackups
+                && node.guard().isMerging()
+                && node.door().endIdleBackups(Duration.ZERO) > 0) {
+            LOG.warn("ended a backup: a merge in place needs its memory");
+        }
         if (hasBackups && node.guard().isPaused() && node.door().endIdleBackups(IDLE_BACKUP) > 0) {
             LOG.warn(
                     "ended a backup that has read nothing for {} s: updates need its memory",

@@ -18,9 +18,11 @@ import io.minidote.crdt.dots.Waits;
 import io.minidote.crdt.dots.WaitsEditor;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,8 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
 
     /// This object with its numbers, its bound and a decoded entry.
     private static final long OWN_WEIGHT = 300;
+
+    private static final long BATCH_WEIGHT = 1 << 20;
 
     /// @param beside another entry with the same name, such as the expiry of a string
     private record Decoded<K, V>(K key, V value, @Nullable Decoded<K, V> beside) {}
@@ -201,8 +205,43 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         living().forEachByName(entry -> decode(entry, action));
     }
 
+    /// The result of a merge at one key.
+    public record Merged<K, V>(K key, V before, V after) {}
+
+    /// Merges the value of each key of both maps, and passes the changes of this map to `apply` in
+    /// batches. All changes at once would take many times the memory of the map.
+    ///
+    /// @param start the object of this map
+    public <T> T merge(
+            EntryMap<K, V> other,
+            BiFunction<K, V, V> rule,
+            T start,
+            BiFunction<T, List<Merged<K, V>>, T> apply) {
+        var batch = new ArrayList<Merged<K, V>>();
+        var merged =
+                new Object() {
+                    T result = start;
+                    long weight;
+                };
+        forEachOfBoth(
+                other,
+                (key, before) -> {
+                    var after = rule.apply(key, before);
+                    if (!after.equals(before)) {
+                        batch.add(new Merged<>(key, before, after));
+                        merged.weight += key.weight() + before.weight() + after.weight();
+                    }
+                    if (merged.weight >= BATCH_WEIGHT) {
+                        merged.result = apply.apply(merged.result, batch);
+                        merged.weight = 0;
+                        batch.clear();
+                    }
+                });
+        return batch.isEmpty() ? merged.result : apply.apply(merged.result, batch);
+    }
+
     /// Passes the keys of this map and another one to `action`, each once with its value here.
-    public void forEachOfBoth(EntryMap<K, V> other, BiConsumer<K, V> action) {
+    private void forEachOfBoth(EntryMap<K, V> other, BiConsumer<K, V> action) {
         forEach(action);
         for (var at = other.tree.at(0); at.hasEntry(); at.next()) {
             var key = other.key(at);

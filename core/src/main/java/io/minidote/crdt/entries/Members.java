@@ -110,16 +110,15 @@ public final class Members implements Weighed {
         if (equals(other)) {
             return this;
         }
-        var merged = entries.edit();
-        entries.forEachOfBoth(
+        return entries.merge(
                 other.entries,
-                (member, dots) ->
-                        put(
-                                merged,
-                                member,
-                                dots,
-                                dots.merge(mine, other.entries.get(member), theirs)));
-        return of(merged);
+                (member, dots) -> dots.merge(mine, other.entries.get(member), theirs),
+                this,
+                (members, batch) -> {
+                    var merged = members.entries.edit();
+                    batch.forEach(each -> put(merged, each.key(), each.before(), each.after()));
+                    return of(merged);
+                });
     }
 
     public static Members read(CausalReader in) {

@@ -92,6 +92,9 @@ public final class ReplicaContext {
     /// issues no more events.
     public boolean hasEnded;
 
+    /// Whether it has ended for a merge in place. Then it accepts no frames either.
+    public boolean isPaused;
+
     /// Whether the members refuse this node as expelled. Its updates would reach none of them.
     public boolean isExpelled;
 
@@ -408,6 +411,13 @@ public final class ReplicaContext {
         }
     }
 
+    /// Ends this replica for a merge in place.
+    public void pause(String words) {
+        progress(words);
+        hasEnded = true;
+        isPaused = true;
+    }
+
     /// Whether a peer has yet to report which runs of this replica it knows. Until then nothing is
     /// sent to it, because this replica may be a copy.
     public boolean compares(ReplicaId peer) {
@@ -435,6 +445,9 @@ public final class ReplicaContext {
     // --- progress and messages
 
     public String progress() {
+        if (isPaused) {
+            return progress;
+        }
         if (isExpelled) {
             return "the cluster has expelled this node";
         }
@@ -459,7 +472,7 @@ public final class ReplicaContext {
     }
 
     public void progress(String words) {
-        if (!words.equals(progress)) {
+        if (!isPaused && !words.equals(progress)) {
             progress = words;
             note(words);
         }

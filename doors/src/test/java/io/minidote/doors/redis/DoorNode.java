@@ -457,6 +457,7 @@ final class DoorNode implements ReplicaAccess {
                         Action.Reply _,
                         Action.Save _,
                         Action.Note _,
+                        Action.MergeInPlace _,
                         Action.Renew _,
                         Action.StartOver _ -> {}
             }

@@ -16,6 +16,8 @@ enum Feature {
     EXPIRY(40, "lives end with their values"),
     EVICTION(30, Count.EVICTED),
     MEMORY_LIMIT(30, Count.OUT_OF_MEMORY),
+    MEMORY_LIMIT_FOR_PEERS(20, Count.PEERS_HELD_BACK),
+    MERGES_IN_PLACE(35, Count.MERGED_BY_REPLAY, Count.MERGED_BY_KEYS),
     QUEUES(40, Count.TAKEN),
     STREAMS(30, "nothing unread"),
     WATCHES(50, Count.HEARD),

@@ -186,6 +186,7 @@ public final class Measurement {
                         Action.Tell _,
                         Action.Announce _,
                         Action.Notify _,
+                        Action.MergeInPlace _,
                         Action.Renew _,
                         Action.StartOver _ ->
                         Invariant.check(false, "nothing of the kind is asked for here: %s", action);

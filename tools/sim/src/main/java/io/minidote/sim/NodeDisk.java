@@ -13,9 +13,12 @@ import io.minidote.codec.DraftCodec;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.BoundedCounter;
+import io.minidote.execution.InPlaceMerge;
+import io.minidote.execution.MergeRefused;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.replica.MergePlan;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.checker.Stock;
@@ -24,6 +27,7 @@ import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.DiskFull;
+import io.minidote.storage.MergeFiles;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Progress;
 import io.minidote.storage.SnapshotDraft;
@@ -33,6 +37,7 @@ import io.minidote.store.Layout;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -40,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// The log and the snapshots of a running node, with a record of the events that a crash can't
@@ -329,6 +335,35 @@ final class NodeDisk {
         trace("adopts", saved.view().clock(), saved.view().clock().hashCode());
         run.tell(new Event.Adopted(self, saved.view().clock()));
         tell.accept(new Input.Persisted(saved.appends()));
+    }
+
+    /// @return the result for the next incarnation
+    Input mergeInPlace(Action.MergeInPlace action) throws IOException {
+        var plan = action.plan();
+        // Half of the merges have no room for their first way, and take the other one if it exists.
+        var hasRoom =
+                new AtomicBoolean(
+                        plan.needsOnlyTheirs() || !hasFramesFor(plan) || node.chance().percent(50));
+        InPlaceMerge.Result result;
+        sync();
+        try (var files = new MergeFiles(snapshots, log, Progress.SILENT, () -> hasRoom.set(true))) {
+            if (!plan.needsOnlyTheirs()) {
+                write(action.own());
+            }
+            result = files.merge(plan, action.own().view().objects().layout(), _ -> hasRoom.get());
+        } catch (MergeRefused refused) {
+            trace("does not merge", refused.why(), 0);
+            return new Input.NotMerged(
+                    plan, refused.why(), refused.kind() != MergeRefused.Kind.INPUT, Duration.ZERO);
+        }
+        adopt(result.state());
+        run.tally.add(result.isReplayed() ? Count.MERGED_BY_REPLAY : Count.MERGED_BY_KEYS);
+        return result.input();
+    }
+
+    private boolean hasFramesFor(MergePlan plan) {
+        return plan.mine().replicas().stream()
+                .allMatch(origin -> log.wholeFrom(origin) <= plan.theirs().get(origin) + 1);
     }
 
     void fetch(AntiEntropy.Fetch fetch) throws IOException {

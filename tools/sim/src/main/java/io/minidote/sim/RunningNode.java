@@ -172,7 +172,11 @@ final class RunningNode {
                             node.found(broken);
                         },
                         Progress.SILENT);
-        var layout = layout(freshCluster);
+        var room = new Chance(freshCluster).split();
+        var layout =
+                node.run().has(Feature.MERGES_IN_PLACE)
+                        ? layout(freshCluster).within(_ -> room.percent(60))
+                        : layout(freshCluster);
         var saved =
                 stored.isPresent()
                         ? NodeDisk.read(node, stored.get(), layout)
@@ -483,6 +487,10 @@ final class RunningNode {
             case Action.DropDraft() -> disk.dropDraft();
             case Action.Adopt(var saved) -> disk.adopt(saved);
             case Action.Save(var saved) -> later(chance.between(50, 20_000), () -> save(saved));
+            case Action.MergeInPlace merge -> {
+                transfers.close();
+                node.restartAfter(disk.mergeInPlace(merge));
+            }
             case Action.Note(var text) -> trace("notes", text, 0);
             case Action.Renew(var why) -> {
                 trace("renews", why, 0);
@@ -521,6 +529,7 @@ final class RunningNode {
         if (response instanceof Response.Inspected(var status)) {
             run.tally.add(Count.EVICTED, settings.eviction().evicted() - evicted);
             evicted = settings.eviction().evicted();
+            run.tally.add(Count.PEERS_HELD_BACK, status.memory().holdsBackPeers() ? 1 : 0);
             run.tell(
                     new Event.Measured(
                             self,

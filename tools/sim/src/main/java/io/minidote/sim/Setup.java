@@ -90,6 +90,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                     Feature.EVICTION,
                     Feature.WRITE_COPIES);
 
+    /// Leaves no room for all updates of peers.
+    static final MemoryLimit TIGHT_MEMORY = new MemoryLimit(12_000, 3_000);
+
     /// For tests that bring their own clients and faults.
     static final Setup PLAIN = new Setup(0, Kind.FIXED, EnumSet.copyOf(ALWAYS));
 
@@ -184,11 +187,14 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                                 .toList());
     }
 
-    /// The memory of a node. Beside other clients than those of a cache, the updates of peers
-    /// always fit, or nothing would converge at the end.
+    /// The memory of a node. A limit for the updates of peers ends with the faults, or nothing
+    /// would converge.
     MemoryLimit memory(long salt) {
         if (kind == Kind.ONLY_CACHE) {
             return CacheClient.MEMORY;
+        }
+        if (has(Feature.MEMORY_LIMIT_FOR_PEERS) && salt % 3 == 0) {
+            return TIGHT_MEMORY;
         }
         if (has(Feature.MEMORY_LIMIT) && salt % (kind == Kind.DRAWN ? 2 : 8) == 0) {
             return new MemoryLimit(20_000, 1L << 40);

@@ -118,6 +118,9 @@ final class SimulatedNode {
                         Duration.ZERO);
         release = run.setup.firstRelease(salt);
         memory = run.setup.memory(salt);
+        if (run.isCalm && memory.equals(Setup.TIGHT_MEMORY)) {
+            memory = MemoryLimit.NONE;
+        }
         disk = new SimulatedDisk(chance.seed());
         seenDisk = maker.disk(disk);
         self = maker.identity(name, chance.seed());
@@ -422,6 +425,14 @@ final class SimulatedNode {
         crash(false);
         start();
         hint(new Input.Hold(failed.held()));
+    }
+
+    /// Begins the incarnation after a merge in place.
+    void restartAfter(Input result) {
+        stop();
+        disk.restart();
+        start();
+        hint(result);
     }
 
     /// Restarts the node without a limit of its memory, if it has one.

@@ -205,6 +205,9 @@ public final class Simulation {
             next();
         }
         run.isCalm = true;
+        nodes.stream()
+                .filter(node -> node.memory().equals(Setup.TIGHT_MEMORY))
+                .forEach(SimulatedNode::liftMemoryLimit);
         faultInjector.stop();
         stopClients();
         strongOperator.ifPresent(it -> it.stop(faultInjector.everyLinkWorks()));

@@ -57,6 +57,9 @@ public final class P8Available extends Checker {
     /// The first step of each running replica as a member.
     private final Map<ReplicaId, Long> started = new HashMap<>();
 
+    /// The first refusal of each replica that is about to stop for a merge in place.
+    private final Map<ReplicaId, Long> pausing = new HashMap<>();
+
     private long now;
     private final Set<ReplicaId> cutOff = new HashSet<>();
     private final Set<ReplicaId> holding = new HashSet<>();
@@ -81,6 +84,7 @@ public final class P8Available extends Checker {
                     require(
                             !(response instanceof Response.Loading(var why))
                                     || why.startsWith("catching up") && isEarly(at, request)
+                                    || pausesBriefly(at, why)
                                     || why.equals(Move.HELD) && request.mayBeHeld(),
                             "%s had been complete, and answered %s with %s",
                             at,
@@ -106,6 +110,7 @@ public final class P8Available extends Checker {
             case Event.Stopped(var at) -> {
                 waiting.remove(at);
                 started.remove(at);
+                pausing.remove(at);
             }
             case Event.Appended(_, var tagged) -> {
                 switch (tagged.payload()) {
@@ -136,6 +141,11 @@ public final class P8Available extends Checker {
             }
             default -> {}
         }
+    }
+
+    private boolean pausesBriefly(ReplicaId at, String why) {
+        return why.matches("merging the state of .* in place")
+                && now <= pausing.computeIfAbsent(at, _ -> now) + PATIENCE_MICROS / 4;
     }
 
     /// Whether a request came within the catch-up, with a tenth more for ticks and a slow clock.

@@ -1,0 +1,144 @@
+package io.minidote.engine;
+
+import io.minidote.base.Durations;
+import io.minidote.broadcast.HashChains;
+import io.minidote.clock.ReplicaId;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Evictor;
+import io.minidote.replica.Action;
+import io.minidote.replica.MergePlan;
+import io.minidote.state.Objects;
+import io.minidote.state.RememberedReplies;
+import io.minidote.state.SavedState;
+import io.minidote.state.View;
+import java.time.Instant;
+import java.util.TreeMap;
+
+/// Ends the replica for an [io.minidote.execution.InPlaceMerge]. It serves until it has its turn
+/// among the members. Then it refuses clients, hands its latest updates over, and lets the node
+/// merge.
+final class MergePause {
+
+    /// The intervals for which it waits for its turn, beside one for each [#WEIGHT_IN_INTERVAL] of
+    /// data that another member may be merging.
+    private static final int PATIENCE = 30;
+
+    private static final long WEIGHT_IN_INTERVAL = 4 << 20;
+
+    private enum Step {
+        WAITING,
+        DRAINING,
+        OVER
+    }
+
+    final ReplicaId donor;
+
+    /// The donor's state without objects.
+    final SavedState theirs;
+
+    private final ReplicaContext context;
+    private final Evictor evictor;
+    private Step step = Step.WAITING;
+    private Instant until;
+
+    MergePause(ReplicaContext context, Evictor evictor, ReplicaId donor, SavedState theirs) {
+        this.context = context;
+        this.evictor = evictor;
+        this.donor = donor;
+        var view = theirs.view();
+        this.theirs =
+                new SavedState(
+                        theirs.appends(),
+                        new View(
+                                view.clock(),
+                                view.stable(),
+                                view.time(),
+                                Objects.NONE,
+                                view.membership(),
+                                RememberedReplies.NONE),
+                        theirs.heads(),
+                        theirs.time(),
+                        theirs.chains());
+        until = after(PATIENCE + (int) (context.state.weight() / WEIGHT_IN_INTERVAL));
+    }
+
+    private Instant after(int intervals) {
+        return context.steadyTime.plus(
+                Durations.times(context.settings.limits().retryAfter(), intervals));
+    }
+
+    boolean isOver() {
+        return step == Step.OVER;
+    }
+
+    boolean isWaiting() {
+        return step == Step.WAITING;
+    }
+
+    /// Continues at the end of a step, when all its transactions are appended.
+    void advance(PauseTurns turns) {
+        var isLate = context.steadyTime.isAfter(until);
+        if (step == Step.WAITING) {
+            if (((turns.ask() && !context.donor.isBusy()) || isLate) && !servesAlone()) {
+                step = Step.DRAINING;
+                until = after(1);
+                context.pause("merging the state of %s in place".formatted(donor.name()));
+            }
+        } else if (step == Step.DRAINING && (isLate || isDrained())) {
+            step = Step.OVER;
+            context.hybridClock.follow(theirs.time(), context.machineClocks.now());
+            var own = context.saved();
+            context.outbox.hold(new Action.MergeInPlace(own, plan(own)));
+        }
+    }
+
+    /// The clients of a replica that is cut off have no other one.
+    private boolean servesAlone() {
+        return context.isReadable()
+                && context.membership().remaining().size() > 1
+                && context.removalDecision.hears().isEmpty();
+    }
+
+    private boolean isDrained() {
+        var issued = context.delivered().get(context.self);
+        return context.copies.awaited().isEmpty()
+                && context.antiEntropy().peers().stream()
+                        .allMatch(peer ->
+                                !peer.connected() || peer.clock().get(context.self) >= issued);
+    }
+
+    private MergePlan plan(SavedState own) {
+        var mine = own.view();
+        var other = theirs.view();
+        var heads = new TreeMap<>(own.heads());
+        theirs.heads()
+                .forEach((origin, head) ->
+                        heads.merge(
+                                origin,
+                                head,
+                                (here, there) -> there.counter() > here.counter() ? there : here));
+        var chains = new HashChains();
+        chains.merge(mine.clock(), own.chains());
+        chains.merge(other.clock(), theirs.chains());
+        var clock = mine.clock();
+        var view =
+                new View(
+                        clock.join(other.clock()),
+                        mine.stable().join(other.stable()),
+                        own.time(),
+                        Objects.NONE,
+                        mine.membership().merge(other.membership()),
+                        mine.answers());
+        var limit = evictor.limitOfMerge();
+        return new MergePlan(
+                donor,
+                clock,
+                other.clock(),
+                context.stateFetcher.fileBytes(),
+                new SavedState(own.appends() + 1, view, heads, own.time(), chains.ends()),
+                context.settings,
+                Math.max(context.state.weight(), limit.max() + limit.reserve()),
+                context.lostWrites.copy(() -> clock),
+                evictor.fragmentsOfMerge(limit.max()));
+    }
+}

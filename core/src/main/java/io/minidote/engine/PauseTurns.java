@@ -1,0 +1,90 @@
+package io.minidote.engine;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.engine.context.ReplicaContext;
+import java.time.Instant;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Lets only one of the connected members pause for a merge in place at a time, by the mutual
+/// exclusion of Ricart and Agrawala (1981).
+///
+/// A replica asks all of them. One that pauses answers nothing. Of two that want to pause, the one
+/// with the lower name goes first. The data does not depend on any of this.
+final class PauseTurns {
+    private final ReplicaContext context;
+    private final Set<String> connected = new TreeSet<>();
+
+    /// The members that have agreed in this round.
+    private final Set<ReplicaId> agreed = new TreeSet<>();
+
+    private long round;
+    private boolean isWanted;
+    private Instant nextAsk = Instant.MIN;
+
+    PauseTurns(ReplicaContext context) {
+        this.context = context;
+        round = context.settings.freshCluster();
+    }
+
+    void connected(String peer) {
+        connected.add(peer);
+    }
+
+    void disconnected(String peer) {
+        connected.remove(peer);
+    }
+
+    void want(boolean wanted) {
+        isWanted = wanted;
+        beginRound();
+    }
+
+    private void beginRound() {
+        round++;
+        agreed.clear();
+    }
+
+    /// Repeats the requests that are due, and returns whether all members have agreed.
+    boolean ask() {
+        var missing =
+                context.membership().remaining().stream()
+                        .filter(member ->
+                                connected.contains(member.name())
+                                        && context.accepts(member, PeerMessage.OfPause.LEVEL)
+                                        && !agreed.contains(member))
+                        .toList();
+        if (!context.steadyTime.isBefore(nextAsk)) {
+            nextAsk = context.steadyTime.plus(context.settings.limits().retryAfter());
+            missing.forEach(
+                    member -> context.send(member.name(), new PeerMessage.AskToPause(round)));
+        }
+        return missing.isEmpty();
+    }
+
+    void received(ReplicaId from, PeerMessage.OfPause message) {
+        switch (message) {
+            case PeerMessage.AskToPause(var theirs) -> {
+                if (yieldsTo(from)) {
+                    beginRound(); // an earlier consent of that member no longer holds
+                    context.send(from.name(), new PeerMessage.MayPause(theirs));
+                }
+            }
+            case PeerMessage.MayPause(var answered) -> {
+                if (answered == round) {
+                    agreed.add(from);
+                }
+            }
+        }
+    }
+
+    /// A replica that has just started needs its peers to catch up, unless it waits for a state
+    /// itself.
+    private boolean yieldsTo(ReplicaId member) {
+        return !context.hasEnded
+                && (isWanted
+                        ? member.name().compareTo(context.self.name()) < 0
+                        : !context.isCatchingUp || context.stateFetcher.isBusy());
+    }
+}

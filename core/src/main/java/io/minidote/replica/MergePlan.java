@@ -1,0 +1,35 @@
+package io.minidote.replica;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.eviction.Fragments;
+import io.minidote.state.LostWrites;
+import io.minidote.state.SavedState;
+import org.jspecify.annotations.Nullable;
+
+/// The facts that a merge in place needs from the replica that ends for it. It refers to none of
+/// its objects.
+///
+/// @param mine the clock of the replica
+/// @param theirs the clock of the donor's state
+/// @param theirBytes the size of its file
+/// @param header the merged state without objects, and without the donor's answers
+/// @param mostWeight the limit of the merged data
+/// @param lost the replica's lost writes so far
+/// @param fragments examines each merged key; null unless the replica evicts
+public record MergePlan(
+        ReplicaId donor,
+        VectorClock mine,
+        VectorClock theirs,
+        long theirBytes,
+        SavedState header,
+        Settings settings,
+        long mostWeight,
+        LostWrites lost,
+        @Nullable Fragments fragments) {
+
+    /// Whether the donor's objects are the result.
+    public boolean needsOnlyTheirs() {
+        return mine.isEmpty() || (theirs.covers(mine) && fragments == null);
+    }
+}

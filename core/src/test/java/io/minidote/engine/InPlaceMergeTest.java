@@ -1,0 +1,199 @@
+package io.minidote.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.StringValue;
+import io.minidote.engine.Cluster.Machine;
+import io.minidote.replica.Action;
+import io.minidote.replica.Change;
+import io.minidote.replica.Input;
+import io.minidote.replica.Response;
+import io.minidote.state.Digest;
+import io.minidote.state.MemoryLimit;
+import io.minidote.store.Layout;
+import java.util.List;
+import java.util.function.LongPredicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Merges of states for which the memory has no room beside the data.
+class InPlaceMergeTest extends TransferScenario {
+    private final Cluster cluster = Cluster.running("a", "b");
+    private final Machine a = cluster.machine("a");
+    private final Machine b = cluster.machine("b");
+
+    /// Cuts the replicas apart. Each has memory for about 110 keys.
+    private void begin(LongPredicate fits) {
+        cluster.layout = Layout.TINY.within(fits);
+        for (var name : List.of("a", "b")) {
+            cluster.memory.put(name, new MemoryLimit(125_000, 10_000));
+            cluster.machine(name).restart();
+        }
+        cluster.settle();
+        cluster.cut("a", "b");
+    }
+
+    private static Key<StringValue, StringValue.Operation, StringValue.Effect> key(int number) {
+        return new Key<>(BUCKET, Bytes.of(number), StringValue.TYPE);
+    }
+
+    private static void change(Machine machine, int from, int to, StringValue.Operation operation) {
+        for (var i = from; i < to; i++) {
+            assertThat(machine.update(new Change<>(key(i), operation)))
+                    .isInstanceOf(Response.Updated.class);
+        }
+    }
+
+    private static void write(Machine machine, int from, int to) {
+        change(
+                machine,
+                from,
+                to,
+                new StringValue.Operation.Assign(Bytes.of(machine.id.name().repeat(1_000))));
+    }
+
+    private static void delete(Machine machine, int from, int to) {
+        change(machine, from, to, new StringValue.Operation.Reset());
+    }
+
+    private void pass(int seconds) {
+        for (var i = 0; i < 2 * seconds; i++) {
+            cluster.pass(500);
+        }
+    }
+
+    private void healFor(int seconds) {
+        cluster.deliverAll();
+        cluster.cut.clear();
+        a.step(new Input.Connected("b"));
+        b.step(new Input.Connected("a"));
+        pass(seconds);
+    }
+
+    private void assertBothHave(int keys) {
+        assertThat(b.view.clock()).isEqualTo(a.view.clock());
+        assertThat(Digest.of(b.view, a.view.clock())).isEqualTo(Digest.of(a.view, a.view.clock()));
+        for (var machine : List.of(a, b)) {
+            assertThat(machine.view.objects().count(BUCKET).keys()).isEqualTo(keys);
+            assertThat(machine.replica.status().memory().holdsBackPeers()).isFalse();
+        }
+    }
+
+    @Test
+    void aStateWithAllOwnUpdatesIsLoaded() {
+        begin(_ -> false);
+        write(a, 0, 90);
+        a.prune();
+        healFor(10);
+        assertThat(b.replays).containsExactly(true);
+        assertBothHave(90);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void unsentWritesSurviveAndLostOnesAreListed(boolean hasLog) {
+        begin(_ -> false);
+        write(a, 0, 30);
+        pass(1);
+        write(b, 29, 60);
+        b.prune();
+        if (!hasLog) {
+            a.prune();
+        }
+        cluster.fate =
+                message ->
+                        message.content() instanceof PeerMessage.Updates
+                                        || message.content() instanceof PeerMessage.Brief
+                                ? List.of()
+                                : List.of(message);
+        healFor(10);
+        assertThat(a.replays).containsExactly(hasLog);
+        assertThat(a.view.objects().count(BUCKET).keys()).isEqualTo(60);
+        assertThat(a.replica.status().lost().latest())
+                .singleElement()
+                .matches(lost -> lost.key().equals(key(29)));
+        cluster.fate = List::of;
+        pass(15);
+        assertBothHave(60);
+    }
+
+    @Test
+    void aMergeBesideTheDataThatRunsOutOfRoomContinuesInPlace() {
+        begin(bytes -> bytes < 1 << 20);
+        write(a, 0, 30);
+        write(b, 30, 60);
+        a.prune();
+        b.prune();
+        healFor(15);
+        assertThat(a.replays).hasSize(1);
+        assertBothHave(60);
+    }
+
+    @Test
+    void twoMembersPauseOneAfterTheOther() {
+        begin(_ -> false);
+        write(a, 0, 30);
+        write(b, 30, 60);
+        a.prune();
+        b.prune();
+        a.holdMerge = true;
+        b.holdMerge = true;
+        healFor(20);
+        assertThat(List.of(a, b)).filteredOn(machine -> machine.paused.isPresent()).hasSize(1);
+        var first = a.paused.isPresent() ? a : b;
+        var second = a.paused.isPresent() ? b : a;
+        write(second, 60, 61);
+        second.holdMerge = false;
+        first.holdMerge = false;
+        first.mergeInPlace();
+        pass(15);
+        assertThat(second.replays).isNotEmpty();
+        assertBothHave(61);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    void updatesThatFitOnlyWithTheirRemovalsArriveAsAState(boolean hasRoom, boolean onBothSides) {
+        begin(_ -> hasRoom);
+        write(a, 0, 95);
+        delete(a, 0, 95);
+        if (onBothSides) {
+            write(b, 100, 195);
+            delete(b, 100, 195);
+            write(a, 200, 250);
+        }
+        write(b, 300, 350);
+        healFor(25);
+        assertThat(a.replays.isEmpty() && b.replays.isEmpty()).isEqualTo(hasRoom);
+        assertBothHave(onBothSides ? 100 : 50);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void tooMuchDataCostsOnePauseUntilSomeIsRemoved(boolean removesAtA) {
+        begin(_ -> false);
+        write(a, 0, 90);
+        write(b, 100, 190);
+        a.prune();
+        b.prune();
+        healFor(120);
+        for (var machine : List.of(a, b)) {
+            assertThat(machine.wanted).filteredOn(Action.MergeInPlace.class::isInstance).hasSize(1);
+            assertThat(machine.view.objects().count(BUCKET).keys()).isEqualTo(90);
+            assertThat(machine.replica.status().memory().holdsBackPeers()).isTrue();
+            assertThat(machine.replica.status().progress()).contains("raise memory.max");
+        }
+        if (removesAtA) {
+            delete(a, 0, 80);
+        } else {
+            delete(b, 100, 180);
+        }
+        pass(80);
+        assertBothHave(100);
+    }
+}
