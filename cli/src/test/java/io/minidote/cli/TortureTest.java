@@ -107,6 +107,8 @@ class TortureTest {
                         "✓ OwnWrites",
                         "✓ Linearizable",
                         "✓ strong writes",
+                        "✓ P15 failover",
+                        "✓ P16 copies",
                         "P11 bounded      not judged")
                 .containsPattern("✓ P8 available .*\\([1-9].* times while cut off")
                 .containsPattern("kill +[1-9][0-9]* times")

@@ -323,6 +323,7 @@ public final class Torture {
                         "at the end, every key can be read at every node",
                         (long) ages * new Keys(0).all().size() * cast.steady().size(),
                         new FinalReads(recorder, ages).at(site.seats())));
+        report.add(new FailoverDrill(arena).run());
         arena.nodes().close();
         report.counted(recorder);
         report.ended(

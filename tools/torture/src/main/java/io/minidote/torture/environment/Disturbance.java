@@ -44,7 +44,7 @@ public record Disturbance(
     }
 
     /// The same, with some nodes cut off from all others.
-    Disturbance isolating(Collection<String> alone, Collection<String> all) {
+    public Disturbance isolating(Collection<String> alone, Collection<String> all) {
         var more = new TreeSet<>(cut);
         for (var node : alone) {
             for (var other : all) {

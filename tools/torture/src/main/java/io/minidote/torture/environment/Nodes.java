@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 
 /// The node processes: starts and ends them.
 ///
@@ -105,7 +106,12 @@ public final class Nodes implements AutoCloseable {
     }
 
     /// Starts a node, if it does not run. Returns before it serves clients.
-    public synchronized void start(String name) throws IOException {
+    public void start(String name) throws IOException {
+        start(name, List.of());
+    }
+
+    /// @param more arguments for this start only
+    public synchronized void start(String name, List<String> more) throws IOException {
         var member = member(name);
         if (running.containsKey(name) || closing) {
             return;
@@ -115,7 +121,7 @@ public final class Nodes implements AutoCloseable {
                         member.place(),
                         member.surroundings(),
                         members.size() + 1,
-                        member.arguments());
+                        Stream.concat(member.arguments().stream(), more.stream()).toList());
         running.put(name, process);
         expected.remove(name);
         starts++;

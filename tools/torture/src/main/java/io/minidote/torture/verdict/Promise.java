@@ -60,7 +60,13 @@ enum Promise {
             Set.of(FaultKind.KILL, FaultKind.LONE_KILL, FaultKind.SYNC_FAILS, FaultKind.FULL_DISK),
             "P12 intact"),
     CLOSED("P13 closed", "a run does not test credentials", Set.of()),
-    STRONG("P14 linearizable", "", Set.of(), StrongHistory.LINEARIZABLE, StrongHistory.CONTINUES);
+    STRONG("P14 linearizable", "", Set.of(), StrongHistory.LINEARIZABLE, StrongHistory.CONTINUES),
+    FAILOVER(
+            MovingCounter.FAILOVER,
+            "one stop, start and loss after the repair",
+            Set.of(),
+            MovingCounter.FAILOVER),
+    COPIES(MovingCounter.COPIES, "one loss after the repair", Set.of(), MovingCounter.COPIES);
 
     private final String title;
     private final String remark;
