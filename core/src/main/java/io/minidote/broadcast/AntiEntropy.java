@@ -390,6 +390,11 @@ public final class AntiEntropy {
         puller.received(from, origin, end, fresh, taken);
     }
 
+    /// Requests the missing transactions of `origin` from another peer at once.
+    public void pullElsewhere(ReplicaId origin, VectorClock taken) {
+        puller.pullElsewhere(origin, taken);
+    }
+
     /// The log of `from` lacks the transactions of `origin` that are missing here.
     public void refused(ReplicaId from, ReplicaId origin) {
         puller.refused(from, origin);

@@ -263,7 +263,7 @@ public sealed interface PeerMessage {
 
     /// A message for the sake of clients that change nodes.
     sealed interface OfFailover extends PeerMessage {
-        /// The format level of these messages.
+        /// The format level of these messages, except those about reach.
         int LEVEL = 4;
     }
 
@@ -287,6 +287,27 @@ public sealed interface PeerMessage {
 
     /// The sender will not pause without asking the receiver.
     record MayPause(long round) implements OfPause {}
+
+    /// A stopping replica asks the last member of a route for a [Reach]. The others pass it on.
+    ///
+    /// @param route begins with the stopping replica, and names no replica twice
+    record AskForReach(List<ReplicaId> route) implements OfFailover {
+        public static final int LEVEL = 5;
+
+        public AskForReach {
+            route = List.copyOf(route);
+        }
+    }
+
+    /// The members that the last of a route reaches, with their reported clocks. It travels back
+    /// along the route.
+    record Reach(List<ReplicaId> route, NavigableMap<ReplicaId, VectorClock> clocks)
+            implements OfFailover {
+        public Reach {
+            route = List.copyOf(route);
+            clocks = Collections.unmodifiableNavigableMap(new TreeMap<>(clocks));
+        }
+    }
 
     /// The time of day at the sender, so that replicas notice a wrong clock. Sent every second.
     ///

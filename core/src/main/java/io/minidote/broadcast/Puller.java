@@ -5,6 +5,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -195,6 +196,16 @@ final class Puller {
                 var peer = having.get(Math.floorMod(lack.attempts++, having.size()));
                 pullFrom(peer.id, origin, taken);
             }
+        }
+    }
+
+    void pullElsewhere(ReplicaId origin, VectorClock taken) {
+        var pull = pulling.get(origin);
+        if (isOn && (pull == null || pull.from().equals(origin))) {
+            peers.values().stream()
+                    .filter(peer -> !peer.id.equals(origin) && has(peer.id, origin, taken))
+                    .max(Comparator.comparing(peer -> peer.reported.orElse(Instant.MIN)))
+                    .ifPresent(peer -> pullFrom(peer.id, origin, taken));
         }
     }
 

@@ -71,6 +71,8 @@ public final class PeerCodec {
     private static final int MAY_PAUSE = 88;
 
     private static final int HEALTH = 61;
+    private static final int ASK_FOR_REACH = 70;
+    private static final int REACH = 71;
 
     private static final int STATE_COMING = 80;
     private static final int STATE_ENDED = 81;
@@ -268,6 +270,14 @@ public final class PeerCodec {
                 out.writeByte(MAY_PAUSE);
                 out.writeLong(round);
             }
+            case PeerMessage.AskForReach(var route) -> {
+                out.writeByte(ASK_FOR_REACH);
+                ReachCodec.writeRoute(route, out);
+            }
+            case PeerMessage.Reach reach -> {
+                out.writeByte(REACH);
+                ReachCodec.write(reach, out);
+            }
             case PeerMessage.Ready(var isReady) -> {
                 out.writeByte(READY);
                 out.writeBoolean(isReady);
@@ -365,6 +375,8 @@ public final class PeerCodec {
                     case SHOWN_CLOCK -> new PeerMessage.ShownClock(in.readLong(), in.readClock());
                     case ASK_TO_PAUSE -> new PeerMessage.AskToPause(in.readLong());
                     case MAY_PAUSE -> new PeerMessage.MayPause(in.readLong());
+                    case ASK_FOR_REACH -> new PeerMessage.AskForReach(ReachCodec.readRoute(in));
+                    case REACH -> ReachCodec.read(in);
                     case READY -> new PeerMessage.Ready(in.readBoolean());
                     case TIME_OF_DAY -> readTimeOfDay(in);
                     case RUNS_KNOWN ->

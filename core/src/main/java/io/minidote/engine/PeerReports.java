@@ -113,6 +113,11 @@ final class PeerReports {
         reportTo(peer);
     }
 
+    /// Reports without the usual pause, because this replica is about to stop.
+    void reportToAll() {
+        connected.forEach(this::reportTo);
+    }
+
     void reportTo(String peer) {
         if (hasData()) {
             context.send(peer, report(peer));
@@ -125,14 +130,16 @@ final class PeerReports {
                 : Optional.empty();
     }
 
-    /// Tells a member how many of its events this replica has, and its latest runs.
+    /// Tells a member how many of its events this replica has, and its latest runs. An empty list
+    /// counts too: the member withholds its updates until it has compared. Releases below format
+    /// level 5 omit it.
     private void tellRuns(String peer) {
         var view = context.published();
         view.membership().members().stream()
                 .filter(member -> member.name().equals(peer))
                 .forEach(member -> {
                     var runs = view.read(RunHistory.key(member)).value();
-                    if (runs.length() > 0) {
+                    if (runs.length() > 0 || context.settings.release().level() >= 5) {
                         context.send(
                                 peer,
                                 new PeerMessage.RunsKnown(member, view.clock().get(member), runs));

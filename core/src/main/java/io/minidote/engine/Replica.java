@@ -350,6 +350,10 @@ public final class Replica {
             case Input.Received(var envelope) -> receive(envelope);
             case Input.Persisted(var appends) -> context.outbox.persisted(appends);
             case Input.Room room -> room(room);
+            case Input.Drain drain -> {
+                peerReports.reportToAll();
+                failover.handle(drain);
+            }
             case Input.OfFailover other -> failover.handle(other);
             case Input.OfFaults other -> faultHandler.handle(other);
             case Input.CheckIdentity(var atMost) -> identityHandler.begin(atMost);

@@ -114,7 +114,8 @@ public sealed interface Input {
     record CatchUp(FailoverSettings settings) implements OfFailover {}
 
     /// Waits briefly until the published view has everything that the reachable members show now.
-    /// Answered with [Response.Covered] or [Response.Late].
+    /// Answered with [Response.Covered] or [Response.Late]; with [Response.Acknowledged] if it has
+    /// skipped a member that seems to have failed.
     record Barrier(CallId id) implements Request, OfFailover {}
 
     /// The node stops. Waits until the reachable members have everything that is delivered here.

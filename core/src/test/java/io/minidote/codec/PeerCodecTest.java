@@ -387,6 +387,12 @@ class PeerCodecTest {
                         "57fffffffffffffffe",
                         new PeerMessage.MayPause(-2),
                         "58fffffffffffffffe",
+
+                        new PeerMessage.AskForReach(List.of(A)),
+                        "460101",
+                        new PeerMessage.Reach(
+                                List.of(A), new TreeMap<>(Map.of(A, VectorClock.EMPTY.with(A, 7)))),
+                        "4701010101010107",
                         new PeerMessage.Ready(true),
                         "3401")
                 .forEach((message, hex) -> {

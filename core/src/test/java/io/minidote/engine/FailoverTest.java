@@ -49,12 +49,20 @@ class FailoverTest extends RemovalScenario {
     }
 
     private void pass(int millis) {
+        pass(cluster, millis);
+    }
+
+    private static void pass(Cluster cluster, int millis) {
         for (var i = 0; i < millis; i += 100) {
             cluster.pass(100);
         }
     }
 
     private void loseUpdatesFor(String name) {
+        loseUpdatesFor(cluster, name);
+    }
+
+    private static void loseUpdatesFor(Cluster cluster, String name) {
         cluster.fate =
                 message ->
                         message.to().equals(name)
@@ -137,14 +145,12 @@ class FailoverTest extends RemovalScenario {
     }
 
     @Test
-    void aCutOffReplicaServesAndStopsWithoutFurtherWaits() {
+    void aCutOffReplicaServesWithoutFurtherWaits() {
         cluster.isolate("a");
         start(a, FailoverSettings.USUAL);
         pass(3_000);
         assertThat(a.update(increment(1))).isInstanceOf(Response.Updated.class);
         assertThat(a.ask(Input.Barrier::new)).isInstanceOf(Response.Covered.class);
-        assertThat(a.ask(id -> new Input.Drain(id, Instant.MAX)))
-                .isEqualTo(new Response.Acknowledged(0));
     }
 
     @Test
@@ -256,5 +262,151 @@ class FailoverTest extends RemovalScenario {
         }
         pass(completes ? 4_000 : 8_000);
         assertThat(actions(a, Action.Admit.class).getLast().isBehind()).isFalse();
+    }
+
+    private static void disconnect(Cluster in, String one, String other) {
+        in.cut(one, other);
+        in.machine(one).step(new Input.Disconnected(other));
+        in.machine(other).step(new Input.Disconnected(one));
+    }
+
+    @Test
+    void aReplicaCatchesUpWithAMemberWhoseFirstRestartItHasMissed() {
+        var pair = Cluster.running("a", "b");
+        var first = pair.machine("a");
+        var second = pair.machine("b");
+        pair.isolate("b");
+        first.update(increment(1));
+        start(first, FailoverSettings.USUAL);
+        pass(pair, 4_000);
+        start(second, FailoverSettings.USUAL);
+        pair.heal("b");
+        pair.introduce("a", "b");
+        pass(pair, 300);
+        assertThat(second.replica.isReadable()).isTrue();
+        assertThat(second.view.clock()).isEqualTo(first.view.clock());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"abc", "abcd"})
+    void aDrainCoversTheMembersThatOnlyOthersReach(String chain) {
+        var names = chain.split("", chain.length());
+        var row = Cluster.running(names);
+        row.machines.values().forEach(each -> start(each, FailoverSettings.USUAL));
+        row.introduce(names);
+        for (var i = 0; i < names.length; i++) {
+            for (var j = i + 2; j < names.length; j++) {
+                disconnect(row, names[i], names[j]);
+            }
+        }
+        pass(row, 60_000);
+        var first = row.machine("a");
+        var last = row.machine(names[names.length - 1]);
+        loseUpdatesFor(row, last.id.name());
+        first.update(increment(1));
+        first.step(
+                new Input.Drain(new Asked("short"), row.now.plusSeconds(1)),
+                new Input.Drain(new Asked("long"), Instant.MAX));
+        pass(row, 1_000);
+        assertThat(first.answer("long")).isEqualTo(Cluster.NOT_YET);
+        assertThat(first.wanted)
+                .contains(new Action.DrainExpired(last.id.name() + " lacks 1 updates"));
+
+        row.fate = List::of;
+        pass(row, 3_000);
+        assertThat(first.answer("long")).isEqualTo(new Response.Acknowledged(names.length - 1));
+        assertThat(last.view.clock()).isEqualTo(first.view.clock());
+    }
+
+    @Test
+    void aDrainDoesNotWaitForAMemberThatNoneReaches() {
+        disconnect(cluster, "a", "b");
+        disconnect(cluster, "c", "b");
+        a.update(increment(1));
+        a.step(new Input.Drain(new Asked("drain"), Instant.MAX));
+        pass(200);
+        assertThat(a.answer("drain")).isEqualTo(new Response.Acknowledged(1));
+    }
+
+    @Test
+    void aNewConnectionGetsTheLastWriteOfAMemberWhoseFailureIsNotNoticedYet() {
+        cluster.cut("a", "b");
+        a.update(increment(1));
+        cluster.deliverAll();
+        cluster.isolate("a");
+        pass(100);
+        assertThat(actions(b, Action.Admit.class)).containsExactly(new Action.Admit(true, false));
+        b.step(new Input.Barrier(new Asked("barrier")));
+        pass(100);
+        assertThat(b.answer("barrier")).isEqualTo(new Response.Acknowledged(1));
+        assertThat(b.view.clock()).isEqualTo(a.view.clock());
+    }
+
+    @Test
+    void writesOnHealthyLinksCauseNoBarrier() {
+        for (var i = 0; i < 20; i++) {
+            a.update(increment(1));
+            c.update(increment(1));
+            pass(100 * i);
+        }
+        assertThat(actions(b, Action.Admit.class)).isEmpty();
+    }
+
+    @Test
+    void aDrainWithUnsentUpdatesWaitsForAStartingMemberAndThenWarns() {
+        disconnect(cluster, "a", "b");
+        disconnect(cluster, "a", "c");
+        a.update(increment(1));
+        a.step(
+                new Input.Drain(new Asked("short"), cluster.now.plusSeconds(1)),
+                new Input.Drain(new Asked("long"), Instant.MAX));
+        pass(2_000);
+        assertThat(actions(a, Action.DrainExpired.class))
+                .singleElement()
+                .asString()
+                .contains("none has confirmed 1 updates");
+        assertThat(a.answer("long")).isEqualTo(Cluster.NOT_YET);
+
+        start(b, FailoverSettings.USUAL);
+        cluster.heal("a");
+        cluster.introduce("a", "b", "c");
+        pass(500);
+        assertThat(a.answer("long")).isEqualTo(new Response.Acknowledged(2));
+        assertThat(b.view.clock().get(a.id)).isEqualTo(a.view.clock().get(a.id));
+    }
+
+    @Test
+    void theLastMemberStopsAtOnceIfTheOthersHaveItsUpdates() {
+        disconnect(cluster, "a", "c");
+        disconnect(cluster, "b", "c");
+        for (var i = 0; i < 2; i++) {
+            a.update(increment(1));
+            cluster.deliverAll();
+        }
+        b.step(new Input.Drain(new Asked("drain"), Instant.MAX));
+        cluster.deliverAll();
+        disconnect(cluster, "a", "b");
+        assertThat(a.ask(id -> new Input.Drain(id, Instant.MAX)))
+                .isEqualTo(new Response.Acknowledged(0));
+    }
+
+    @Test
+    void aSlowCatchUpAlsoWaitsForTheUpdatesOfItsOwnTime() {
+        startBehind(FailoverSettings.USUAL);
+        pass(2_000);
+        c.update(increment(1));
+        cluster.fate =
+                message ->
+                        message.to().equals("a")
+                                        && (message.content() instanceof PeerMessage.Brief
+                                                || message.content()
+                                                                instanceof
+                                                                PeerMessage.Updates updates
+                                                        && updates.origin().equals(c.id))
+                                ? List.of()
+                                : List.of(message);
+        pass(2_500);
+        assertThat(a.view.clock().get(b.id)).isEqualTo(b.view.clock().get(b.id));
+        assertThat(a.replica.isReadable()).isFalse();
     }
 }

@@ -107,6 +107,9 @@ public final class Minidote extends Database implements AutoCloseable {
                     Configuration.defaults()
                             .with(Setting.NODES, nodes)
                             .with(Setting.NODE_NAME, name)
+
+                            // A replica that a test has cut off waits half of it in close().
+                            .with(Setting.SHUTDOWN_TIMEOUT, Duration.ofSeconds(2))
                             .with(Setting.TEST_FAULTS, true);
             try {
                 opened.add(new Minidote(Node.inMemory(configuration, network)));

@@ -11,6 +11,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /// The new connections that wait for a [ClockRound]. Each needs a round that began after its
@@ -50,7 +51,8 @@ final class Barriers {
         }
     }
 
-    void step() {
+    /// @param skipped the members whose answers are not needed
+    void step(Set<ReplicaId> skipped) {
         var now = presence.now();
         if (!next.isEmpty()
                 && (open.isEmpty() || !now.isBefore(open.getLast().round().began.plus(APART)))) {
@@ -58,10 +60,13 @@ final class Barriers {
             next.clear();
         }
         var members = presence.answering();
+        var needed = members.stream().filter(member -> !skipped.contains(member)).toList();
         while (!open.isEmpty()) {
             var round = open.getFirst().round();
             if (round.isComplete(members, now)) {
                 answerFirst(new Response.Covered(context.published()));
+            } else if (round.isComplete(needed, now)) {
+                answerFirst(new Response.Acknowledged(needed.size()));
             } else if (presence.isOlder(round.began, 1)) {
                 round.silent(members).forEach(presence::mute);
                 answerFirst(new Response.Late(round.lacking(members)));

@@ -1,12 +1,15 @@
 package io.minidote.engine.failover;
 
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import java.time.Instant;
 import java.util.List;
+import java.util.function.Supplier;
 
-/// The wait of a replica that has been away for one [ClockRound]. It is stuck if nothing arrives: a
-/// replica with a full disk would wait in vain.
+/// The wait of a replica that has been away for a [ClockRound]. After a round that took longer than
+/// a barrier may, a second one covers the updates of that time. The wait is stuck if nothing
+/// arrives: a replica with a full disk would wait in vain.
 final class CatchUpWait {
     /// The maximum time without progress, in greetings.
     private static final int STUCK_AFTER = 5;
@@ -17,25 +20,37 @@ final class CatchUpWait {
         STUCK
     }
 
-    final ClockRound round;
+    final Instant began;
+    private final Supplier<ClockRound> rounds;
     private final ReplicaContext context;
     private final Presence presence;
 
+    private ClockRound round;
     private long missing;
     private Instant progressed;
 
-    CatchUpWait(ReplicaContext context, Presence presence, ClockRound round) {
+    CatchUpWait(ReplicaContext context, Presence presence, Supplier<ClockRound> rounds) {
         this.context = context;
         this.presence = presence;
-        this.round = round;
+        this.rounds = rounds;
+        round = rounds.get();
+        began = round.began;
 
         progressed = round.began;
+    }
+
+    void received(ReplicaId from, PeerMessage message, long latest) {
+        round.received(from, message, latest, presence.now());
     }
 
     State step() {
         var members = presence.connected();
         if (round.isComplete(members, presence.now())) {
-            return State.COMPLETE;
+            if (round.began.isAfter(began) || !presence.isOlder(began, 1) || members.isEmpty()) {
+                return State.COMPLETE;
+            }
+            round = rounds.get();
+            progressed = round.began;
         }
         round.ask(members, presence.now());
         var lacking = round.lacking(members);

@@ -2,15 +2,13 @@ package io.minidote.engine.failover;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.replica.Action;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Input;
-import io.minidote.replica.Response;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a replica catches up, when new connections wait, and when a stopping replica may
@@ -19,15 +17,14 @@ public final class FailoverHandler {
     /// The time after a change in which new connections wait, in greetings.
     private static final int BARRIER_FOR = 30;
 
-    /// @param needed the events that were delivered at the request
-    private record Draining(Input.Drain request, VectorClock needed) {}
-
     private final ReplicaContext context;
     private final Presence presence;
     private final Barriers barriers;
     private final Absences absences;
     private final LongCatchUp longCatchUp;
-    private final List<Draining> drains = new ArrayList<>();
+    private final Relays relays;
+    private final Drains drains;
+    private final OverdueUpdates overdue;
     private @Nullable FailoverSettings settings;
     private @Nullable CatchUpWait catchUp;
     private long latestRound;
@@ -41,6 +38,9 @@ public final class FailoverHandler {
     /// As of the latest look: whether this replica was ready, and the members that were.
     private boolean wasReady;
 
+    /// Whether new connections wait for another reason than overdue updates.
+    private boolean awaitsAllMembers;
+
     private List<String> ready = List.of();
     private Instant changed = Instant.EPOCH;
     private Instant nextLook = Instant.MIN;
@@ -52,6 +52,9 @@ public final class FailoverHandler {
         presence = new Presence(context);
         barriers = new Barriers(context, presence, this::nextRound);
         absences = new Absences(context, presence);
+        relays = new Relays(context, presence);
+        drains = new Drains(context, presence, relays);
+        overdue = new OverdueUpdates(context, presence);
         longCatchUp = new LongCatchUp(context, presence, this::nextWait);
         latestRound = Long.MIN_VALUE + (context.settings.freshCluster() >>> 2);
     }
@@ -61,7 +64,7 @@ public final class FailoverHandler {
     }
 
     private CatchUpWait nextWait() {
-        return new CatchUpWait(context, presence, nextRound());
+        return new CatchUpWait(context, presence, this::nextRound);
     }
 
     /// Whether clients are refused, because the replica has not caught up since its start.
@@ -73,7 +76,8 @@ public final class FailoverHandler {
         return !context.isCatchingUp
                 && longCatchUp.current() == null
                 && barriers.isEmpty()
-                && drains.isEmpty();
+                && drains.isEmpty()
+                && overdue.isIdle();
     }
 
     /// The progress of the replica, in words.
@@ -97,7 +101,7 @@ public final class FailoverHandler {
             case Input.Barrier(var id) -> barriers.add(id);
             case Input.Drain drain -> {
                 isStopping = true;
-                drains.add(new Draining(drain, context.delivered()));
+                drains.add(drain);
             }
             case Input.Stalled(var isFreeze) -> {
                 presence.stalled();
@@ -147,14 +151,22 @@ public final class FailoverHandler {
         } else if (message instanceof PeerMessage.Ready(var isReady)) {
             presence.told(from, isReady);
             nextLook = Instant.MIN;
+        } else if (message instanceof PeerMessage.AskForReach ask) {
+            relays.received(from, ask);
+        } else if (message instanceof PeerMessage.Reach reach) {
+            relays.received(from, reach);
         } else {
+            if (message instanceof PeerMessage.Delivered report
+                    && !context.delivered().covers(report.clock())) {
+                nextLook = Instant.MIN;
+            }
             barriers.received(from, message, latestRound);
             if (catchUp != null) {
-                catchUp.round.received(from, message, latestRound, presence.now());
+                catchUp.received(from, message, latestRound);
             }
             var behind = longCatchUp.current();
             if (behind != null) {
-                behind.round.received(from, message, latestRound, presence.now());
+                behind.received(from, message, latestRound);
             }
         }
     }
@@ -174,10 +186,11 @@ public final class FailoverHandler {
             }
         }
         if (!barriers.isEmpty() && (catchUp == null || !context.serves())) {
-            barriers.step();
+            overdue.pull();
+            barriers.step(awaitsAllMembers ? Set.of() : overdue.suspects());
         }
         if (!drains.isEmpty()) {
-            drains.removeIf(this::answer);
+            drains.step();
         }
     }
 
@@ -192,7 +205,7 @@ public final class FailoverHandler {
                             new Action.CatchUpExpired(
                                     "there is no progress; " + catchUp.progress()));
             case ADVANCING -> {
-                if (presence.now().isBefore(catchUp.round.began.plus(wanted.catchUp()))) {
+                if (presence.now().isBefore(catchUp.began.plus(wanted.catchUp()))) {
                     return;
                 }
                 context.outbox.emit(
@@ -233,7 +246,7 @@ public final class FailoverHandler {
         if (wanted.handsBack() && context.isReadable() && !context.isCatchingUp && !isStopping) {
             absences.step(ready);
         }
-        var hasBarrier =
+        awaitsAllMembers =
                 switch (wanted.barrier()) {
                     case CHANGES ->
                             context.isCatchingUp
@@ -241,6 +254,10 @@ public final class FailoverHandler {
                     case ALWAYS -> context.isCatchingUp || !others.isEmpty();
                     case OFF -> false;
                 };
+        if (wanted.barrier() != FailoverSettings.BarrierMode.OFF) {
+            overdue.look(others);
+        }
+        var hasBarrier = awaitsAllMembers || !overdue.isEmpty();
         var admit =
                 new Action.Admit(hasBarrier, context.isCatchingUp, longCatchUp.current() != null);
         if (!admit.equals(admitted)) {
@@ -256,27 +273,5 @@ public final class FailoverHandler {
                 context.send(member.name(), new PeerMessage.Ready(isReady()));
             }
         }
-    }
-
-    /// @return whether the drain is over
-    private boolean answer(Draining drain) {
-        var members = context.isReadable() ? presence.answering() : List.<ReplicaId>of();
-        var behind = new ArrayList<String>();
-        for (var member : members) {
-            var has = context.membership().completed(context.antiEntropy().reported(member));
-            var lacks = drain.needed().total() - has.meet(drain.needed()).total();
-            if (lacks > 0) {
-                behind.add("%s lacks %d updates".formatted(member.name(), lacks));
-            }
-        }
-        if (!behind.isEmpty()) {
-            if (drain.request().deadline().isAfter(context.now)) {
-                return false;
-            }
-            context.outbox.emit(new Action.DrainExpired(String.join(", ", behind)));
-        }
-        var response = new Response.Acknowledged(members.size() - behind.size());
-        context.outbox.emit(new Action.Reply(drain.request().id(), response));
-        return true;
     }
 }

@@ -7,13 +7,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Follows a catch-up or state transfer that has outlasted `start.catch-up`, while clients are
-/// served. A second round covers the updates that the members have made during the first.
+/// served.
 final class LongCatchUp {
     private final ReplicaContext context;
     private final Presence presence;
     private final Supplier<CatchUpWait> waits;
     private @Nullable CatchUpWait current;
-    private boolean isSecondRound;
 
     /// The latest time without a state transfer.
     private Instant idle = Instant.EPOCH;
@@ -31,7 +30,6 @@ final class LongCatchUp {
 
     void follow(CatchUpWait wait) {
         current = wait;
-        isSecondRound = false;
     }
 
     void step(Duration longTransfer) {
@@ -40,11 +38,7 @@ final class LongCatchUp {
         } else if (!presence.now().isBefore(idle.plus(longTransfer))) {
             follow(waits.get());
         }
-        var state = current == null ? null : current.step();
-        if (state == CatchUpWait.State.COMPLETE && !isSecondRound) {
-            current = waits.get();
-            isSecondRound = true;
-        } else if (state != CatchUpWait.State.ADVANCING) {
+        if (current != null && current.step() != CatchUpWait.State.ADVANCING) {
             current = null;
         }
     }

@@ -125,6 +125,16 @@ final class Presence {
         return others().stream().filter(this::answers).toList();
     }
 
+    /// Whether nothing of a member has arrived for two intervals of reports. That is normal unless
+    /// it writes.
+    boolean isQuiet(ReplicaId member) {
+        var contact = contact(member);
+        var pause = Durations.times(context.settings.limits().reportEvery(), 2);
+        return contact == null
+                || !now.isBefore(contact.heard.plus(pause))
+                        && !context.transit.isArrivingInPieces(member.name());
+    }
+
     boolean isReady(ReplicaId member) {
         var told = unready.get(member.name());
         return answers(member) && (told == null || isOlder(told, SILENT_AFTER));

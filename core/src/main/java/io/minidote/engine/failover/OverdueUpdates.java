@@ -1,0 +1,83 @@
+package io.minidote.engine.failover;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.engine.context.ReplicaContext;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The updates that a peer has reported and this replica lacks, while their origin is quiet. They
+/// are the first sign that the origin has lost power or is frozen: the link needs seconds to
+/// notice.
+final class OverdueUpdates {
+    /// Updates that don't arrive within this number of greetings no longer hold clients up.
+    private static final int STUCK_AFTER = 5;
+
+    /// @param counter the last event of the origin that is published here
+    private record Lack(long counter, Instant since) {}
+
+    private final ReplicaContext context;
+    private final Presence presence;
+
+    /// All by origin.
+    private final Map<ReplicaId, Lack> lacks = new TreeMap<>();
+
+    private final Set<ReplicaId> overdue = new TreeSet<>();
+    private final Set<ReplicaId> suspects = new TreeSet<>();
+
+    OverdueUpdates(ReplicaContext context, Presence presence) {
+        this.context = context;
+        this.presence = presence;
+    }
+
+    boolean isEmpty() {
+        return overdue.isEmpty();
+    }
+
+    /// Whether no update can become overdue before the next report.
+    boolean isIdle() {
+        return lacks.isEmpty();
+    }
+
+    /// The origins that have sent nothing since their updates were overdue.
+    Set<ReplicaId> suspects() {
+        return suspects;
+    }
+
+    void look(List<ReplicaId> members) {
+        var answering = presence.answering();
+        overdue.clear();
+        lacks.keySet().retainAll(members);
+        suspects.removeIf(origin -> !members.contains(origin) || !presence.isQuiet(origin));
+        for (var origin : members) {
+            var counter = context.published().clock().get(origin);
+            if (answering.stream()
+                    .noneMatch(peer ->
+                            !peer.equals(origin)
+                                    && context.antiEntropy().reported(peer).get(origin)
+                                            > counter)) {
+                lacks.remove(origin);
+                continue;
+            }
+            var lack = lacks.get(origin);
+            if (lack == null || lack.counter() != counter) {
+                lack = new Lack(counter, presence.now());
+                lacks.put(origin, lack);
+            }
+            if (presence.isQuiet(origin) && !presence.isOlder(lack.since(), STUCK_AFTER)) {
+                overdue.add(origin);
+                suspects.add(origin);
+            }
+        }
+    }
+
+    /// Requests them from the peers. They may then arrive twice, so this is only for a waiting
+    /// client.
+    void pull() {
+        overdue.forEach(
+                origin -> context.antiEntropy().pullElsewhere(origin, context.broadcast.taken()));
+    }
+}
