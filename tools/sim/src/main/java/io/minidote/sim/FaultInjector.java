@@ -62,6 +62,8 @@ final class FaultInjector {
         if (run.is(Setup.Kind.ONLY_SLOW)) {
             calmMicros = 0;
             joinAndCut();
+        } else if (run.is(Setup.Kind.ONLY_RESTARTS)) {
+            calmMicros = 0;
         } else if (run.is(Setup.Kind.DRAWN)) {
             calmMicros = chance.pick(List.of(60_000L, 150_000L, 400_000L));
             if (chance.percent(15)) {
@@ -484,6 +486,7 @@ final class FaultInjector {
     private void wrongHint(SimulatedNode node, SimulatedNode other) {
         if (node != other) {
             run.tally.add(Count.HINT_WRONG);
+            node.network().disturb(0);
             hint(node, other, chance.percent(50));
         }
     }

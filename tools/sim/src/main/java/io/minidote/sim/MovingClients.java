@@ -66,7 +66,9 @@ final class MovingClients {
             node.crash(false);
             nodes.forEach(other -> other.hint(new Input.Disconnected(node.name())));
             clients.forEach(Client::act);
-            run.agenda.in(chance.between(20_000, 200_000), node::start);
+            // A long absence overlaps with the next restart.
+            var isLong = run.is(Setup.Kind.ONLY_RESTARTS) && chance.percent(50);
+            run.agenda.in(chance.between(20_000, isLong ? 3_000_000 : 200_000), node::start);
         }
     }
 

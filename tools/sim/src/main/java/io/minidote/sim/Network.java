@@ -7,6 +7,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.codec.PeerCodec;
 import io.minidote.codec.Seal;
+import io.minidote.membership.Release;
 import io.minidote.replica.Input;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,6 +25,7 @@ final class Network {
 
     private static final long LATE_MICROS = 1_500_000;
     private static final long SLOW_MICROS = 400_000;
+    private static final int FIRST_MESSAGE_OF_LEVEL_FIVE = 70;
 
     /// One direction of a link.
     private static final class Direction {
@@ -54,6 +56,7 @@ final class Network {
     private double lateness;
     private double alteration;
     private double noisiness;
+    private long disturbedUntil = Long.MIN_VALUE;
     private final long usualMicros;
 
     /// @param noise decides which bits are changed
@@ -68,7 +71,9 @@ final class Network {
         repetition = chance.pick(List.of(0.0, 2.0, 10.0));
         lateness = chance.pick(List.of(0.0, 0.5, 3.0));
         alteration = chance.pick(List.of(0.0, 2.0, 20.0));
-        usualMicros = chance.pick(List.of(300L, 3_000L, 20_000L));
+        // The limits of waits are a tenth of the real ones, so 3 ms stand for a link between sites.
+        usualMicros =
+                chance.pick(isLikeTcp() ? List.of(300L, 3_000L) : List.of(300L, 3_000L, 20_000L));
         if (!run.has(Feature.UNRELIABLE_LINKS)) {
             loss = 0;
             repetition = 0;
@@ -78,6 +83,11 @@ final class Network {
             alteration = 0;
             noisiness = 0;
         }
+    }
+
+    /// Whether messages keep their order, and none arrives after the end of its sender.
+    private boolean isLikeTcp() {
+        return run.is(Setup.Kind.ONLY_RESTARTS);
     }
 
     /// Gives all links a bandwidth and a queue.
@@ -125,6 +135,7 @@ final class Network {
 
     void send(String from, String to, Envelope envelope) {
         if (!nodes.containsKey(to)) {
+            disturb(0);
             return; // it is gone, and not everybody knows
         }
         var direction = direction(from, to);
@@ -134,10 +145,12 @@ final class Network {
         }
         if (direction.cut) {
             run.tally.add(Count.MESSAGE_CUT);
+            disturb(0);
             return;
         }
         if (chance.percent(loss)) {
             run.tally.add(Count.MESSAGE_LOST);
+            disturb(0);
             return;
         }
         var message = tampering.apply(node(to), envelope.message());
@@ -171,27 +184,48 @@ final class Network {
             run.tally.add(Count.MESSAGE_LATE);
             delay += chance.between(0, LATE_MICROS);
         }
+        if (delay > usualMicros) {
+            disturb(delay);
+        }
+        if (isLikeTcp()) {
+            delay = Math.max(delay, direction.latestArrival + 1 - run.agenda.micros());
+        }
         var arrival = run.agenda.micros() + delay;
         if (arrival < direction.latestArrival) {
             run.tally.add(Count.MESSAGE_OVERTAKEN);
+            disturb(usualMicros);
         }
         direction.latestArrival = Math.max(direction.latestArrival, arrival);
         var arriving = withNoise(packet);
-        run.agenda.in(delay, () -> arrive(to, arriving, direction));
+        run.agenda.in(
+                delay,
+                () -> {
+                    if (!isLikeTcp() || node(from).isUp()) {
+                        arrive(to, arriving, direction);
+                    }
+                });
     }
 
     private void arrive(String to, Packet packet, Direction direction) {
         if (direction.cut || !nodes.containsKey(to)) {
             run.tally.add(Count.MESSAGE_CUT);
+            disturb(0);
             return;
+        }
+        if (!isLikeTcp() && !node(to).isUp()) {
+            disturb(0); // its sender may not know that the node is down
         }
         if (!maker.isWhole(packet.sealed())) {
             Invariant.check(packet.altered(), "a message to %s is not believed", to);
             run.tally.add(Count.MESSAGE_REFUSED);
+            disturb(0);
             return;
         }
         var message = packet.sealed().slice(Seal.BYTES, packet.sealed().length());
         switch (PeerCodec.read(message)) {
+            case Decoded.Value<Envelope>(var envelope)
+                    when isUnknownTo(node(to), envelope, message) ->
+                    disturb(0);
             case Decoded.Value<Envelope>(var envelope) ->
                     node(to).receive(envelope, message.hashCode(), packet.altered());
             case Decoded.Malformed<Envelope> malformed -> {
@@ -201,8 +235,30 @@ final class Network {
                         to,
                         malformed);
                 run.tally.add(Count.CHUNK_REFUSED);
+                disturb(0);
             }
         }
+    }
+
+    /// Whether the release of a node can't decode a message. Its number is the last byte of a
+    /// message without fields.
+    private static boolean isUnknownTo(SimulatedNode node, Envelope envelope, Bytes message) {
+        if (node.release().level() > Release.LEVEL_FOUR.level()) {
+            return false;
+        }
+        var empty = new Envelope(envelope.from(), envelope.cluster(), new PeerMessage.Accused());
+        return Byte.toUnsignedInt(message.toArray()[PeerCodec.write(empty).length() - 1])
+                >= FIRST_MESSAGE_OF_LEVEL_FIVE;
+    }
+
+    /// Notes that a message is lost, or will be late for this time.
+    void disturb(long micros) {
+        disturbedUntil = Math.max(disturbedUntil, run.agenda.micros() + micros);
+    }
+
+    /// The end of the latest fault of any link.
+    long healthySince() {
+        return slowLinks.isPresent() ? Long.MAX_VALUE : disturbedUntil;
     }
 
     private Packet packet(Envelope envelope) {

@@ -131,7 +131,8 @@ final class RunningNode {
         if (settings.release() != Release.ANNOUNCED) {
             run.tally.add(Count.EARLIER_RELEASE_STARTED);
         }
-        if (run.has(Feature.WRITE_COPIES) && settings.release() == Release.ANNOUNCED) {
+        if (run.has(Feature.WRITE_COPIES)
+                && settings.release().level() >= Release.LEVEL_FOUR.level()) {
             requireCopies();
         }
         if (run.has(Feature.PACED_PUSHES) && settings.release() != Release.EARLIER) {

@@ -20,7 +20,10 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
         /// The nodes are full caches, and a [CacheClient] is the only client.
         ONLY_CACHE,
         /// The links are slow, and that is the only fault.
-        ONLY_SLOW
+        ONLY_SLOW,
+
+        /// Nodes restart cleanly and check their identity, and nothing fails.
+        ONLY_RESTARTS
     }
 
     /// From this seed on, every third one has nodes that pause between pushes.
@@ -46,6 +49,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
 
     /// The rest of those seeds have strong keys, too.
     static final long DOCUMENTS_AND_STRONG_FROM = 19_900_000;
+
+    /// This and the next million seeds are [Kind#ONLY_RESTARTS].
+    static final long RESTARTS_FROM = 20_000_000;
 
     /// Number of seeds of which one has nodes of two releases.
     private static final int MIXED_EVERY = 5;
@@ -110,6 +116,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     }
 
     private static Setup fixed(long seed, boolean isHonest) {
+        if (isHonest && isIn(seed, RESTARTS_FROM)) {
+            return new Setup(seed, Kind.ONLY_RESTARTS, EnumSet.of(Feature.FAILOVER));
+        }
         var isSlow = isHonest && isIn(seed, SLOW_FROM);
         var isStrong =
                 isHonest

@@ -3,7 +3,6 @@ package io.minidote.sim;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.FailoverSettings;
@@ -12,6 +11,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.P8Available;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +25,9 @@ final class SimulatedDoor {
     /// A member that was heard within this time is reachable for certain: less than three
     /// greetings.
     private static final long HEARD_MICROS = 250_000;
+
+    /// Three greetings, as at a real node.
+    private static final Duration IDENTITY_CHECK = Duration.ofMillis(300);
 
     /// A request of the door, with the handler of its response.
     record Call(Consumer<Response> then) implements CallId {}
@@ -45,6 +48,9 @@ final class SimulatedDoor {
     private Action.Admit admit = new Action.Admit(false, false);
     private boolean isDraining;
 
+    /// The begin of the catch-up, and later of the drain.
+    private long waitBegan;
+
     SimulatedDoor(SimulatedNode node, Nodes nodes) {
         this.node = node;
         this.nodes = nodes;
@@ -54,19 +60,33 @@ final class SimulatedDoor {
     /// Connects the running nodes, as the link would, and turns the waits on. Half of the seeds
     /// have no barrier, which would hide a fault of the other waits.
     void open() {
+        if (run.is(Setup.Kind.ONLY_RESTARTS)) {
+            node.hint(new Input.CheckIdentity(IDENTITY_CHECK));
+        }
         for (var other : nodes.without(node)) {
             if (other.isUp()) {
                 node.hint(new Input.Connected(other.name()));
                 other.hint(new Input.Connected(node.name()));
             }
         }
-        if (node.release() == Release.ANNOUNCED) {
+        if (hasWaits()) {
             var barrier = run.setup.seed() / 2 % 2 == 0 ? BarrierMode.CHANGES : BarrierMode.OFF;
             node.hint(
                     new Input.CatchUp(new FailoverSettings(P8Available.CATCH_UP, barrier, false)));
             admit = new Action.Admit(true, true);
             atStart = shown();
+            waitBegan = run.agenda.micros();
         }
+    }
+
+    private boolean hasWaits() {
+        return node.release().level() >= PeerMessage.OfFailover.LEVEL;
+    }
+
+    private void expired(String wait, String why, long began) {
+        run.tell(
+                new Event.WaitExpired(
+                        node.self(), wait, why, began, node.network().healthySince()));
     }
 
     boolean isOpen() {
@@ -86,12 +106,14 @@ final class SimulatedDoor {
             return;
         }
         var before = shown();
+        var began = run.agenda.micros();
         node.hint(
                 new Input.Barrier(
                         new Call(response -> {
                             if (response instanceof Response.Covered) {
                                 received("barrier", before);
-                            } else {
+                            } else if (response instanceof Response.Late) {
+                                expired("barrier", response.toString(), began);
                                 // A member that has not answered is passed over until its next
                                 // message.
                                 contacts.replaceAll((_, contact) ->
@@ -103,11 +125,12 @@ final class SimulatedDoor {
 
     /// Holds the clients, and runs `then` when the node may stop.
     void drain(Runnable then) {
-        if (node.release() != Release.ANNOUNCED) {
+        if (!hasWaits()) {
             then.run();
             return;
         }
         isDraining = true;
+        waitBegan = run.agenda.micros();
         var shown = node.published().clock();
         var deadline = node.clock().now().plusMillis(500);
         node.hint(
@@ -152,7 +175,10 @@ final class SimulatedDoor {
     }
 
     void perform(Action.OfFailover action) {
-        if (action instanceof Action.CatchUpExpired) {
+        if (action instanceof Action.DrainExpired(var why)) {
+            expired("drain", why, waitBegan);
+        } else if (action instanceof Action.CatchUpExpired(var why)) {
+            expired("catch-up", why, waitBegan);
             atStart.clear();
         } else if (action instanceof Action.Admit decided) {
             admit = decided;

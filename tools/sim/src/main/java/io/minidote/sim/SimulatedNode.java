@@ -310,7 +310,8 @@ final class SimulatedNode {
             run.tally.add(Count.RESTARTED);
         }
         fresh = false;
-        for (var peer : peers) {
+        // These hints may be wrong.
+        for (var peer : run.is(Setup.Kind.ONLY_RESTARTS) ? List.<String>of() : peers) {
             if (chance.percent(70)) {
                 life.take(new Input.Connected(peer));
             } else {

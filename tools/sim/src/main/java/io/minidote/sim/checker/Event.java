@@ -141,6 +141,13 @@ public sealed interface Event {
     /// @param shown the clock of `from` when it began; `to` must have it now
     record Waited(String kind, ReplicaId from, ReplicaId to, VectorClock shown) implements Event {}
 
+    /// Such a wait has ended at its limit.
+    ///
+    /// @param began its begin, in microseconds
+    /// @param linksHealthySince the time at which the last message was lost or late
+    record WaitExpired(ReplicaId at, String kind, String why, long began, long linksHealthySince)
+            implements Event {}
+
     /// A client that carries no clock has read this view.
     record ReadWithoutClock(ReplicaId at, String client, View view) implements Event {}
 

@@ -83,8 +83,10 @@ public final class P8Available extends Checker {
                         && isAnybodys(request.kind())) {
                     require(
                             !(response instanceof Response.Loading(var why))
-                                    || why.startsWith("catching up") && isEarly(at, request)
                                     || pausesBriefly(at, why)
+                                    || (why.startsWith("catching up")
+                                                    || why.endsWith("the latest of this replica"))
+                                            && isEarly(at, request)
                                     || why.equals(Move.HELD) && request.mayBeHeld(),
                             "%s had been complete, and answered %s with %s",
                             at,
