@@ -387,7 +387,6 @@ class PeerCodecTest {
                         "57fffffffffffffffe",
                         new PeerMessage.MayPause(-2),
                         "58fffffffffffffffe",
-
                         new PeerMessage.AskForReach(List.of(A)),
                         "460101",
                         new PeerMessage.Reach(

@@ -7,8 +7,8 @@ import io.minidote.replica.Action;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Input;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a replica catches up, when new connections wait, and when a stopping replica may
@@ -187,7 +187,7 @@ public final class FailoverHandler {
         }
         if (!barriers.isEmpty() && (catchUp == null || !context.serves())) {
             overdue.pull();
-            barriers.step(awaitsAllMembers ? Set.of() : overdue.suspects());
+            barriers.step(awaitsAllMembers ? Collections.emptySet() : overdue.suspects());
         }
         if (!drains.isEmpty()) {
             drains.step();

@@ -83,7 +83,7 @@ class BrokenFailoverTest {
     void aMemberThatKnowsNoStartOfAnotherStaysSilent() {
         checker("P15 failover")
                 .in(BrokenFailoverTest::withRestarts)
-                .within(40)
+                .from(9)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
