@@ -29,6 +29,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -281,7 +282,20 @@ class MixedReleasesTest {
     }
 
     private void earlierNodeReadsEveryTypeFromAnUpgradedOne(Released release) throws IOException {
-        send(0, release.lines("writes.redis"));
+        var writes = release.lines("writes.redis");
+        if (release == Released.FIFTH) {
+            // In one pipeline with strong writes, its long scripts would count against
+            // strong.timeout.
+            var byStrength =
+                    writes.stream()
+                            .collect(
+                                    Collectors.partitioningBy(
+                                            line -> line.startsWith("SET lock:")));
+            send(0, byStrength.get(true));
+            send(0, byStrength.get(false));
+        } else {
+            send(0, writes);
+        }
         try (var connection = connect(LAST)) {
             Transcript.of(release, "reads").check(connection);
         }
