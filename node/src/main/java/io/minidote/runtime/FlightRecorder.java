@@ -94,8 +94,8 @@ final class FlightRecorder {
             case Input.Persisted(var appends) -> Entry.of("persisted", appends);
             case Input.Room(var bytes, var reserve, _) ->
                     Entry.of("room", bytes, "of it for removals", reserve);
-            case Input.OfFailover other -> Entry.of("failover", other);
-            case Input.OfFaults other -> Entry.of("faults", other);
+            case Input.OfFailover other -> Entry.of("failover", withoutCaller(other));
+            case Input.OfFaults other -> Entry.of("faults", withoutCaller(other));
             case Input.CheckIdentity(var atMost) -> Entry.of("check identity", atMost);
             case Input.NameInUse(var isInUse) -> Entry.of("name in use", isInUse);
             case Input.Fetched(var fetch, var frames, var wholeFrom) ->
@@ -122,6 +122,11 @@ final class FlightRecorder {
             case Input.Hashed(var result) -> Entry.of("hashed", result.ask());
             case Input.Reissue request -> Entry.of("again", request.update().last());
         };
+    }
+
+    /// The caller of a request holds its response, and so perhaps a view with all its data.
+    private static Object withoutCaller(Input input) {
+        return input instanceof Input.Request ? input.getClass().getSimpleName() : input;
     }
 
     private static Entry received(Envelope envelope) {

@@ -1,6 +1,7 @@
 package io.minidote.search.index;
 
 import io.minidote.search.schema.Source;
+import io.minidote.state.TakenBack;
 import io.minidote.state.View;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -78,6 +79,8 @@ final class IndexMaintenance {
                 index.nanosPerKey = (written - began) / changes.size();
             }
             return true;
+        } catch (TakenBack _) {
+            return false; // a merge in place; a repair follows it
         } catch (IOException | RuntimeException | VirtualMachineError failed) {
             fail(failed);
             return false;
@@ -115,6 +118,8 @@ final class IndexMaintenance {
             open.limitBuffer(buffer);
             open.beginLoad();
             return repair(running, open);
+        } catch (TakenBack _) {
+            return false; // a merge in place; a repair follows it
         } catch (IOException | RuntimeException | VirtualMachineError failed) {
             fail(failed);
             return false;
