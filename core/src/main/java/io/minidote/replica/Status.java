@@ -166,7 +166,7 @@ public record Status(
                     + ", "
                     + (rate > 0
                             ? size(rate) + "/s"
-                            : stage == Stage.WAITING ? "waiting for the donor's snapshot" : stage)
+                            : stage == Stage.WAITING ? "waiting for the donor" : stage)
                     + left().map(time -> ", %d s left".formatted(time.toSeconds())).orElse("");
         }
 

@@ -80,7 +80,7 @@ class InterruptedTransferTest extends TransferScenario {
     void aDonorMayWorkForMinutesOnItsNextChunk() {
         passSeconds(240);
         assertThat(fetching().stage()).isEqualTo(Stage.WAITING);
-        assertThat(receiver.notes).anyMatch(it -> it.endsWith("waiting for the donor's snapshot"));
+        assertThat(receiver.notes).anyMatch(it -> it.endsWith("waiting for the donor"));
         assertFetched(size);
     }
 

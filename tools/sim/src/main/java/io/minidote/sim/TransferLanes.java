@@ -73,6 +73,10 @@ final class TransferLanes implements StateFiles.Host {
 
     @Override
     public void tell(Input input) {
+        if (input instanceof Input.FetchFailed failed
+                && failed.cause() == Input.FetchFailed.Cause.DISK_FULL) {
+            run.tally.add(Count.NO_ROOM_FOR_STATE);
+        }
         life.take(input);
     }
 
