@@ -4,6 +4,7 @@ import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.SearchException;
 import io.minidote.state.StoredIndex;
+import io.minidote.state.TakenBack;
 import io.minidote.state.View;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -93,6 +94,8 @@ public final class IndexView implements AutoCloseable {
     public <T> T guarded(StoredIndex name, FileAccess<T> access) {
         try {
             return access.run();
+        } catch (TakenBack unreadable) {
+            throw new SearchException(SearchException.Reason.NOT_READY, unreadable.why());
         } catch (IOException
                 | UncheckedIOException
                 | InternalError damage) { // a mapped file may be cut off

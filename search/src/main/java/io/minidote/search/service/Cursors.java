@@ -126,7 +126,8 @@ public final class Cursors {
     private int pausedTicks;
 
     /// @param room the memory for all cursors between their reads
-    /// @param lacksMemory whether updates wait for memory, which the views of cursors may hold
+    /// @param lacksMemory whether updates or a reload wait for memory, which the views of cursors
+    ///   may hold
     Cursors(long room, Executor workers, BooleanSupplier lacksMemory) {
         this.room = room;
         this.workers = workers;
@@ -191,7 +192,7 @@ public final class Cursors {
             if (rows == null) {
                 throw new SearchException(
                         SearchException.Reason.LIMIT,
-                        "The cursor was closed, because updates needed the memory of its old data; repeat the aggregation");
+                        "The cursor was closed, because the node needed the memory of its old data; repeat the aggregation");
             }
             var page = rows.read(count, threads);
             if (rows.hasEnded()) {

@@ -7,6 +7,7 @@ import io.minidote.codec.SessionToken;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
+import io.minidote.replica.ReplicaAccess;
 import io.minidote.search.index.GraphMemory;
 import io.minidote.search.index.IndexStatus;
 import io.minidote.search.index.IndexView;
@@ -95,7 +96,13 @@ public final class SearchService implements AutoCloseable {
                         Thread.ofPlatform().daemon().name("minidote-search-", 0).factory());
         workers.allowCoreThreadTimeOut(true);
         // A quarter of the memory for results stays free for searches.
-        cursors = new Cursors(memory / 8 * 3, workers, () -> node.memoryGuard().isPaused());
+        cursors =
+                new Cursors(
+                        memory / 8 * 3,
+                        workers,
+                        () ->
+                                node.memoryGuard().isPaused()
+                                        || node.serving() instanceof ReplicaAccess.Serving.NotYet);
     }
 
     /// The heap that can be taken before updates have to wait. Only a server measures it.
