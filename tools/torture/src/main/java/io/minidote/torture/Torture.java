@@ -18,6 +18,7 @@ import io.minidote.torture.verdict.Agreement;
 import io.minidote.torture.verdict.Availability;
 import io.minidote.torture.verdict.Judge;
 import io.minidote.torture.verdict.Report;
+import io.minidote.torture.verdict.SearchComparison;
 import io.minidote.torture.verdict.Verdict;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -206,10 +207,18 @@ public final class Torture {
             if (options.strong()) {
                 clients.forEach(_ -> all.add(strong.client(chance.split())));
             }
+            var searches = new SearchComparison();
+            all.add(
+                    new SearchLoad(
+                            site.arena().nodes(),
+                            site.arena().turnstiles(),
+                            chance.split(),
+                            searches));
             live(all, nemesis, recorder);
             report.struck(nemesis.struck());
             report.add(Availability.judge(cast, nemesis.struck(), recorder.asked()));
             report.add(durable(nemesis));
+            report.add(searches.judge());
             heal(site, recorder, report);
             if (options.strong()) {
                 report.add(strong.finish(folder, ENDING_FAULTS));
