@@ -10,6 +10,7 @@ import io.minidote.benchmark.system.ProcessorTime;
 import io.minidote.benchmark.system.Started;
 import io.minidote.benchmark.workload.Catalogue;
 import io.minidote.benchmark.workload.Embeddings;
+import io.minidote.benchmark.workload.SearchPart;
 import io.minidote.benchmark.workload.Steps;
 import io.minidote.client.Reply;
 import java.io.IOException;
@@ -50,10 +51,21 @@ public record Searches() implements Measurement {
     public List<Row> measure(Workbench bench) throws IOException, InterruptedException {
         var keys = bench.scale().keys();
         var rows = new ArrayList<Row>();
-        withNewServers(bench, rows, run -> run.documents(new Catalogue("product", keys / 10)));
-        withNewServers(bench, rows, run -> run.largeIndex(new Catalogue("large", keys)));
-        withNewServers(bench, rows, run -> run.vectors(keys / 50));
-        new Run(this, bench, List.of(), rows).unindexedWrites();
+        var named = bench.choice().among(SearchPart.values());
+        for (var part : named.isEmpty() ? List.of(SearchPart.values()) : named) {
+            switch (part) {
+                case QUERIES ->
+                        withNewServers(
+                                bench,
+                                rows,
+                                run -> run.documents(new Catalogue("product", keys / 10)));
+                case MILLION ->
+                        withNewServers(
+                                bench, rows, run -> run.largeIndex(new Catalogue("large", keys)));
+                case VECTORS -> withNewServers(bench, rows, run -> run.vectors(keys / 50));
+                case UNINDEXED -> new Run(this, bench, List.of(), rows).unindexedWrites();
+            }
+        }
         return rows;
     }
 
@@ -168,7 +180,8 @@ public record Searches() implements Measurement {
             // A node gets vector instructions at its first start with a vector index.
             var ours = systems.getFirst();
             call(ours, Embeddings.definition("FLAT")).orFail();
-            call(ours, List.of("FT.SEARCH", "FLAT", "*")).orFail();
+            var _ = call(ours, List.of("FT.SEARCH", "FLAT", "*")); // waits for its files
+
             ours.crashLast(false);
             ours.awaitServing();
             call(ours, List.of("FT.DROPINDEX", "FLAT")).orFail();

@@ -29,6 +29,7 @@ public record Choice(
         var unknown = new ArrayList<>(workloads);
         unknown.removeAll(Stream.of(Workload.values()).map(Workload::toString).toList());
         unknown.removeAll(Stream.of(DataSet.values()).map(DataSet::toString).toList());
+        unknown.removeAll(Stream.of(SearchPart.values()).map(SearchPart::toString).toList());
         for (var group : SweepGroup.all()) {
             unknown.removeIf(group.name()::equals);
             unknown.removeAll(group.rows().stream().map(SweepGroup::command).toList());
