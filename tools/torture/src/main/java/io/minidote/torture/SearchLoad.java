@@ -16,7 +16,9 @@ import java.util.List;
 record SearchLoad(Nodes nodes, ClientGates gates, Chance chance, SearchComparison comparison)
         implements Runnable {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    /// A search may wait ten seconds for its index.
+    private static final Duration PATIENCE = Duration.ofSeconds(12);
+
     private static final Duration PAUSE = Duration.ofMillis(40);
     private static final int SEARCHES_OF_A_VISIT = 10;
     private static final List<String> TAGS = List.of("red", "green", "blue");

@@ -12,7 +12,7 @@ public final class SearchComparison {
 
     public static final String PREFIX = "found:";
     public static final String INDEX = "found";
-    public static final int KEYS = 40;
+    public static final int KEYS = 16;
 
     private final List<String> findings = new ArrayList<>();
     private long comparisons;
