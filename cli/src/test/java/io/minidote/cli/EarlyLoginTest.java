@@ -144,12 +144,7 @@ class EarlyLoginTest {
                     if (command.isThere()
                             && !(command.action() instanceof Command.Action.Contain)
                             && !command.flags().contains("no_auth")) {
-                        var request =
-                                command.spoken()
-                                        + " 1"
-                                                .repeat(
-                                                        Math.abs(command.arity())
-                                                                - (command.isSubcommand() ? 2 : 1));
+                        var request = sample(command);
                         assertThat(early.connection().call(request.split(" ")).toString())
                                 .as(request)
                                 .contains("NOAUTH");
@@ -159,6 +154,53 @@ class EarlyLoginTest {
                 assertThat(status(joining, "default:own")).isEqualTo(401);
             }
         }
+    }
+
+    @Test
+    void aProvisionalLoginCannotAdminister() throws IOException {
+        var join = Map.of("join", "127.0.0.1:" + peerPorts.getFirst(), "redis.password", "own");
+        try (var joining = Server.open(settings(1, join));
+                var early = Peer.at(joining.redis().getPort())) {
+            early.run("AUTH own;MINIDOTE.ADMIN STATUS;MINIDOTE.ADMIN members");
+            for (var word :
+                    List.of(
+                            "lost", "digest", "save", "expel", "forget", "rebuild", "leave",
+                            "strong")) {
+                assertThat(early.connection().call("MINIDOTE.ADMIN", word).failsWith("LOADING"))
+                        .as(word)
+                        .isTrue();
+                assertThat(administer(joining, word)).as(word).isEqualTo(503);
+            }
+            assertThat(administer(joining, "members")).isEqualTo(200);
+            assertThat(request(joining, "/v1/lost", "default:own").getResponseCode())
+                    .isEqualTo(503);
+            var allowed = List.of("config|get", "monitor", "shutdown");
+            for (var command : Commands.ALL) {
+                if (command.isThere()
+                        && !(command.action() instanceof Command.Action.Contain)
+                        && command.flags().contains("admin")
+                        && !allowed.contains(command.name())) {
+                    assertThat(early.connection().call(sample(command).split(" ")).toString())
+                            .as(command.name())
+                            .contains("LOADING");
+                }
+            }
+            assertThat(send(joining.redis(), "AUTH own\r\nSHUTDOWN").lines().limit(2))
+                    .containsExactly("+OK");
+        }
+    }
+
+    private static String sample(Command command) {
+        return command.spoken()
+                + " 1".repeat(Math.abs(command.arity()) - (command.isSubcommand() ? 2 : 1));
+    }
+
+    private static int administer(Server server, String word) throws IOException {
+        var request = request(server, "/v1/admin", "default:own");
+        request.setRequestProperty("Content-Type", "application/json");
+        request.setDoOutput(true);
+        request.getOutputStream().write("{\"words\":[\"%s\"]}".formatted(word).getBytes(UTF_8));
+        return request.getResponseCode();
     }
 
     private Configuration settings(int node, Map<String, String> further) throws IOException {
@@ -177,12 +219,18 @@ class EarlyLoginTest {
         return new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
     }
 
-    private static int status(Server server, String login) throws IOException {
-        var address = URI.create(server.http().replace("HTTP at ", "") + "/v1/status");
+    private static HttpURLConnection request(Server server, String path, String login)
+            throws IOException {
+        var address = URI.create(server.http().replace("HTTP at ", "") + path);
         var request = (HttpURLConnection) address.toURL().openConnection();
         request.setRequestProperty(
                 "Authorization",
                 "Basic " + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)));
+        return request;
+    }
+
+    private static int status(Server server, String login) throws IOException {
+        var request = request(server, "/v1/status", login);
         try {
             return request.getResponseCode();
         } finally {

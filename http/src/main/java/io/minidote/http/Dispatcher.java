@@ -84,11 +84,15 @@ final class Dispatcher {
         if (isAboutData) {
             admission.await(found.route().right() == Right.WRITE);
         }
+        var isProvisional = needsUser && !isAboutData && gate.isProvisional(found.call());
         var call =
                 needsUser
                         ? found.call().as(gate.login(found.call(), admission, isAboutData))
                         : found.call();
         if (needsUser) {
+            if (isProvisional) {
+                gate.confirm(call, found.route());
+            }
             gate.awaitNewest(call);
         }
         var handler = found.route().handler();

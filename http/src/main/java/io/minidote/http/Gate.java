@@ -5,6 +5,7 @@ import io.minidote.crdt.Key;
 import io.minidote.doors.users.Access;
 import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.LoggedInUser;
+import io.minidote.doors.users.LoginBarrier;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
@@ -31,6 +32,11 @@ final class Gate {
     static final String ADMINISTER = "minidote.admin";
 
     private static final List<String> ON_DATA = List.of(READ, UPDATE, WATCH, LIST);
+
+    /// The routes for a provisional login. The Redis door checks the login of `/v1/commands`.
+    private static final List<String> ABOUT_START =
+            List.of("/v1/status", "/v1/pulse", "/metrics", "/v1/commands");
+
     private static final String BASIC = "Basic ";
 
     private final ReplicaAccess replica;
@@ -95,6 +101,30 @@ final class Gate {
                     : notLoaded();
         }
         return users.get().identity(name);
+    }
+
+    /// Whether the credentials of a request would now be checked with users that may be old.
+    boolean isProvisional(Call call) {
+        return users.isPresent()
+                && credentials(call).isPresent()
+                && new LoginBarrier(replica).isBehind();
+    }
+
+    /// Checks a provisional login again behind the barrier, unless its request is about the start.
+    ///
+    /// @throws Problem if it fails, or if a starting node can't tell yet
+    void confirm(Call call, Route route) {
+        if (ABOUT_START.contains(route.path())
+                || (route.path().equals("/v1/admin")
+                        && LoginBarrier.allowsProvisionally(
+                                call.json().path("words").path(0).stringValueOpt().orElse("")))) {
+            return;
+        }
+        if (!replica.hasLoaded()) {
+            throw notLoaded();
+        }
+        new LoginBarrier(replica).pass().join();
+        var _ = login(call, credentials(call), true);
     }
 
     private static Problem notLoaded() {

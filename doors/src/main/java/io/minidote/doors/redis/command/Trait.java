@@ -78,6 +78,9 @@ public enum Trait implements Fact {
     /// It has to work at a node that can't join, but not before the users on disk are read.
     FOR_STORED_USERS,
 
+    /// A provisional login may use it, although it has the flag `admin`.
+    FOR_PROVISIONAL_LOGINS,
+
     /// Its connection belongs to a tool such as `minidote backup`, which has to stay at its node.
     OF_TOOLS,
 

@@ -37,8 +37,9 @@ public final class Authentication {
     /// Maximum time that a login waits for the data. Then it gets LOADING.
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /// Maximum time that a login waits for the users on disk. Tools have to report a longer start.
-    private static final Duration DISK_PATIENCE = Duration.ofSeconds(3);
+    /// Maximum time that a login waits before it is provisional. Tools have to report a longer
+    /// start.
+    private static final Duration SHORT_START = Duration.ofSeconds(3);
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
 
@@ -111,7 +112,10 @@ public final class Authentication {
     /// Begins when all earlier requests are answered, because they belong to the previous user.
     private void login(Bytes name, Bytes password, Supplier<Answer> then) {
         replyQueue.whenAlone(() ->
-                await(barrier::hasReadDisk, DISK_PATIENCE, () -> begin(name, password, then)));
+                await(
+                        () -> barrier.replica().hasLoaded() || barrier.awaitsCluster(),
+                        SHORT_START,
+                        () -> begin(name, password, then)));
     }
 
     private void begin(Bytes name, Bytes password, Supplier<Answer> then) {

@@ -133,8 +133,9 @@ public final class CommandDispatcher {
             gate.await(route, () -> check(route, request));
             return;
         }
-        if (admission.awaitsLogin(command)) {
-            replyQueue.hold(() -> !admission.awaitsLogin(command), () -> check(route, request));
+        if (admission.awaitsLogin(command, request)) {
+            replyQueue.hold(
+                    () -> !admission.awaitsLogin(command, request), () -> check(route, request));
             return;
         }
         var rejected = admission.rejection(command, request);

@@ -113,12 +113,19 @@ final class RequestChecks {
 
     /// Whether a request has to wait for the second check of a provisional login. While that is not
     /// imminent, requests about the node itself run.
-    boolean awaitsLogin(Command command) {
+    boolean awaitsLogin(Command command, Request request) {
         return login.isProvisional()
                 && door.replica().hasLoaded()
                 && (usesData(command)
-                        || command.has(Trait.FOR_KNOWN_USERS)
+                        || administers(command, request)
                         || !new LoginBarrier(door.replica()).isBehind());
+    }
+
+    private boolean administers(Command command, Request request) {
+        return command.manner().flags().contains("admin")
+                && !(command.has(Trait.FOR_STORED_USERS)
+                        && new LoginBarrier(door.replica()).awaitsCluster())
+                && !command.has(Trait.FOR_PROVISIONAL_LOGINS, session.readContext(), request);
     }
 
     private static boolean usesData(Command command) {
@@ -175,7 +182,8 @@ final class RequestChecks {
             return Optional.of(Errors.loading(progress));
         }
         // The start may have ended since the login was examined.
-        return !login.isCertain() && usesData(command)
+        return (!login.isCertain() && usesData(command))
+                        || (login.isProvisional() && administers(command, request))
                 ? Optional.of(Errors.loading(Users.NOT_LOADED))
                 : RequestSlots.redirection(command, request);
     }

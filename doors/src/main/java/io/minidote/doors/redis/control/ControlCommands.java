@@ -19,6 +19,7 @@ import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.Access.KeyUse;
+import io.minidote.doors.users.LoginBarrier;
 import io.minidote.shard.Slots;
 import java.util.ArrayList;
 import java.util.List;
@@ -187,6 +188,10 @@ public final class ControlCommands {
                             Manner.ADMINISTERS,
                             "Administration, such as status --json, members, lost, leave, forget NAME.",
                             ConnectionStep.waiting(BlockingRequests::administer),
+                            Trait.FOR_PROVISIONAL_LOGINS.when((_, request) ->
+                                    request.size() > 1
+                                            && LoginBarrier.allowsProvisionally(
+                                                    request.word(1).text())),
                             Trait.OF_TOOLS));
 
     public static final Command EXPORT =

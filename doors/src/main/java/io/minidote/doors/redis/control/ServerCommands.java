@@ -44,7 +44,8 @@ public final class ServerCommands {
                             "config|get pattern …",
                             Manner.ADMINISTERS,
                             "Returns settings.",
-                            ServerCommands::get),
+                            ServerCommands::get,
+                            Trait.FOR_PROVISIONAL_LOGINS),
                     CONFIG.talk(
                             "config|set parameter value [parameter value …]",
                             Manner.ADMINISTERS,
@@ -115,7 +116,8 @@ public final class ServerCommands {
                             (connection, _) -> {
                                 connection.monitor();
                                 return Answer.OK;
-                            }),
+                            },
+                            Trait.FOR_PROVISIONAL_LOGINS),
                     SERVER.talk(
                             "lolwut [VERSION version]",
                             Manner.READS_AT_ONCE,
