@@ -165,7 +165,9 @@ public final class MemoryGuard {
         var spare = isPaused && needed + free / 4 > ceiling + toleratedLack;
         pause(old - toleratedOld > oldRoom || lack > toleratedLack || spare, now);
         isScarce = isPaused || old - toleratedOld > oldRoom / 2;
-        isExhausted = isFull && measured.content() > ceiling;
+        // The budget has a margin above the ceiling, but the JVM's limit has none.
+        var mostContent = Math.min(ceiling, measured.largestHeap() - free);
+        isExhausted = isFull && measured.content() > mostContent;
         isHeapTight = needed + free > ceiling;
     }
 

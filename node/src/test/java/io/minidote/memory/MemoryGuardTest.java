@@ -94,6 +94,17 @@ class MemoryGuardTest {
     }
 
     @Test
+    void peersAreHeldBackBelowTheLimitOfTheHeap() {
+        var use = new MemoryUse(0, 260 << 20, 250 << 20, 272 << 20, 0, 0);
+        old(0, false);
+        guard.reportProcess(use, false, now);
+        collectFor(3);
+        guard.reportProcess(use, false, now);
+        assertThat(guard.isPaused()).isFalse();
+        assertThat(guard.holdsBackPeers()).isTrue();
+    }
+
+    @Test
     void largeUpdateWaitsForRoomAndIsRefusedIfNoneComes() {
         process(100, 186);
         assertThat(guard.isPaused()).isFalse();
