@@ -27,6 +27,8 @@ final class FullNode {
 
     private static final int PIPELINE_BYTES = 128 << 10;
 
+    private static final Duration PAUSE = Duration.ofMillis(200);
+
     final SmallNode node;
     final Path folder;
 
@@ -105,13 +107,25 @@ final class FullNode {
     }
 
     private void useNode() {
-        for (var i = 0; !Thread.currentThread().isInterrupted(); i++) {
-            node.probe("MINIDOTE.UPDATE", "1", "string", "probe", "assign", "" + i % 10);
-            if (!(node.probe("EXISTS", "none") instanceof Reply.Failure)) {
-                reads.incrementAndGet();
+        while (pause()) {
+            try (var connection = node.connect()) {
+                for (var i = 0; pause(); i++) {
+                    connection.call(
+                            "MINIDOTE.UPDATE", "1", "string", "probe", "assign", "" + i % 10);
+                    if (!(connection.call("EXISTS", "none") instanceof Reply.Failure)) {
+                        reads.incrementAndGet();
+                    }
+                }
+            } catch (IOException _) {
+                // The node was killed.
             }
-            LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
         }
+    }
+
+    /// Returns whether the client continues.
+    private static boolean pause() {
+        LockSupport.parkNanos(PAUSE.toNanos());
+        return !Thread.currentThread().isInterrupted();
     }
 
     /// The number of the client's successful reads.
@@ -175,7 +189,7 @@ final class FullNode {
             assertThat(Instant.now())
                     .withFailMessage("waited in vain for %s", event)
                     .isBefore(until);
-            Thread.sleep(50);
+            Thread.sleep(PAUSE);
         }
     }
 

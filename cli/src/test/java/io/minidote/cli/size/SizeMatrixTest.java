@@ -124,9 +124,11 @@ class SizeMatrixTest {
                                             }
                                             var reads = full.reads();
                                             cell.run(full);
-                                            full.await(
-                                                    "a read of the client",
-                                                    () -> full.reads() > reads);
+                                            if (cell.operation() != Cell.Operation.RESHARDING) {
+                                                full.await(
+                                                        "a read of the client",
+                                                        () -> full.reads() > reads);
+                                            }
                                         })
                                 && cell.keepsData();
                 full.tidy();

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -32,9 +33,7 @@ final class SmallNode {
                             "--memory-total",
                             MEBIBYTES + " MiB",
                             "--log-retention-bytes",
-                            "64 MiB",
-                            "--log-sync",
-                            "os"));
+                            "64 MiB"));
     private volatile NodeProcess process;
     private long peak;
 
@@ -53,7 +52,14 @@ final class SmallNode {
     }
 
     SmallNode serving() throws InterruptedException {
-        process.awaitServing(PATIENCE);
+        // Frequent probes would slow down the start.
+        var until = Instant.now().plus(PATIENCE);
+        while (process.isAlive()
+                && Instant.now().isBefore(until)
+                && probe("MINIDOTE.CLOCK") instanceof Reply.Failure) {
+            Thread.sleep(250);
+        }
+        process.awaitServing(Duration.ofSeconds(10));
         return this;
     }
 
