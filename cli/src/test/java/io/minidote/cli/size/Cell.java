@@ -47,8 +47,8 @@ record Cell(Operation operation, Victim victim) {
         TARGET
     }
 
-    /// A copy is under way when this much of it has arrived.
-    private static final long SOME_BYTES = 8 << 20;
+    /// A copy is under way when this part of it has arrived.
+    private static final int PART = 8;
 
     /// The time before a kill in an operation that shows no progress.
     private static final Duration MOMENT = Duration.ofMillis(100);
@@ -64,6 +64,18 @@ record Cell(Operation operation, Victim victim) {
     /// Whether the next cell can continue with the same nodes.
     boolean keepsData() {
         return operation != Operation.RESHARDING && operation != Operation.DELETION;
+    }
+
+    /// Itself, or the cell without a kill if that would repeat a whole load.
+    Cell cheap() {
+        return Set.of(Operation.BACKUP, Operation.EXPORT, Operation.RESHARDING).contains(operation)
+                ? new Cell(operation, Victim.NONE)
+                : this;
+    }
+
+    /// Whether it needs the digest from before the first kill.
+    boolean restarts() {
+        return operation == Operation.START || operation == Operation.SNAPSHOT;
     }
 
     void run(FullNode full) throws Exception {
@@ -85,7 +97,7 @@ record Cell(Operation operation, Victim victim) {
         }
     }
 
-    /// The filling ends with `kill -9` and a start.
+    /// Follows [FullNode#keepCopy].
     private void start(FullNode full) throws Exception {
         if (victim != Victim.NONE) {
             full.node.kill().start();
@@ -97,7 +109,7 @@ record Cell(Operation operation, Victim victim) {
                                     .equals(new Reply.Failure(NodeProcess.NOBODY_LISTENS)));
             interrupt(full, full.node, Cell::afterAMoment);
         }
-        assertThat(full.node.digest()).isEqualTo(full.digest);
+        assertThat(full.node.digest()).isEqualTo(full.digest());
     }
 
     private void snapshot(FullNode full) throws Exception {
@@ -106,7 +118,7 @@ record Cell(Operation operation, Victim victim) {
             interrupt(full, full.node, Cell::afterAMoment);
         }
         full.node.call("SAVE");
-        assertThat(full.node.kill().start().serving().digest()).isEqualTo(full.digest);
+        assertThat(full.node.kill().start().serving().digest()).isEqualTo(full.digest());
         assertThat(full.node.log()).contains("wrote a snapshot").doesNotContain("passed over");
     }
 
@@ -131,14 +143,14 @@ record Cell(Operation operation, Victim victim) {
                     full.node,
                     () ->
                             Stream.of(folder.toFile().listFiles())
-                                    .anyMatch(each -> each.length() > 20_000),
+                                    .anyMatch(each -> each.length() > 0),
                     write);
         }
         full.run(write);
         var target = full.another().start().serving();
         var read = new String[] {reader, "--flush", "--at", target.address(), file};
         if (victim == Victim.TARGET) {
-            interrupt(full, target, () -> target.usedMemory() > SOME_BYTES, read);
+            interrupt(full, target, () -> target.usedMemory() > full.size.data / PART, read);
         }
         full.run(read);
         assertThat(ValueSums.of(target)).isEqualTo(expected);
@@ -167,7 +179,7 @@ record Cell(Operation operation, Victim victim) {
                 };
         var owner =
                 Slots.of(Bytes.of(full.firsts.getLast().key())) < Slots.COUNT / 2 ? first : second;
-        interrupt(full, owner, () -> owner.usedMemory() > SOME_BYTES, move);
+        interrupt(full, owner, () -> owner.usedMemory() > full.size.data / PART, move);
         full.run(move);
         assertThat(ValueSums.of(first, second)).isEqualTo(expected);
     }
@@ -213,7 +225,7 @@ record Cell(Operation operation, Victim victim) {
     private static long transfers(FullNode full) throws IOException {
         return (full.node.log() + full.peer.log())
                 .lines()
-                .filter(line -> line.contains("state of"))
+                .filter(line -> line.contains("fetched the state of"))
                 .count();
     }
 
@@ -230,8 +242,8 @@ record Cell(Operation operation, Victim victim) {
                 at.call(command.toArray(String[]::new));
             }
         }
-        var value = "c".repeat(400_000);
-        for (var i = 0; i < 360; i++) {
+        var value = "c".repeat(200_000);
+        for (var i = 0; i < full.size.missedBytes / value.length(); i++) {
             FullNode.assign(at, "room", value);
         }
         for (var i = 0; i < 2; i++) { // the log is pruned up to the snapshot before the last
@@ -277,7 +289,7 @@ record Cell(Operation operation, Victim victim) {
                 full,
                 full.peer,
                 () ->
-                        full.peer.stateBytes() > bytesBefore + SOME_BYTES
+                        full.peer.stateBytes() > bytesBefore + full.size.data / PART
                                 || Instant.now().isAfter(latest));
         awaitEqual(full);
     }

@@ -22,15 +22,16 @@ import java.util.stream.Stream;
 /// processes of an operation. A copy of its data directory lets it start over.
 final class FullNode {
 
-    /// The memory of each shape but the last, which gets the rest.
-    private static final long SHARE = 1 << 20;
+    /// The memory of a huge key beside the last shape. Other shapes get one pipeline.
+    private static final long SHARE = 300 << 10;
 
-    private static final int PIPELINE_BYTES = 128 << 10;
+    private static final int PIPELINE_BYTES = 64 << 10;
 
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     final SmallNode node;
     final Path folder;
+    final SmallNode.Size size;
 
     /// The first batch of each shape.
     final List<Shape.Batch> firsts = new ArrayList<>();
@@ -42,30 +43,43 @@ final class FullNode {
     private Map<String, Long> values;
     private int names;
 
-    /// The digest after the filling.
-    List<String> digest;
+    private List<String> digest;
 
     /// The second member, once it has joined.
     SmallNode peer;
 
-    FullNode(Path folder) throws IOException {
+    FullNode(Path folder, SmallNode.Size size) throws IOException {
+        this.size = size;
         this.folder = folder;
-        node = new SmallNode(folder, "a");
+        node = new SmallNode(folder, "a", size);
     }
 
     void fill(List<Shape> shapes) throws Exception {
         node.start().serving();
-        assign(node, "room", "r".repeat(2 << 20));
+        assign(node, "room", "r".repeat(1_000_000));
         assign(node, "probe", "0");
         client.start();
         for (var shape : shapes) {
             fill(
                     shape,
-                    shape.equals(shapes.getLast()) ? Long.MAX_VALUE : node.usedMemory() + SHARE);
+                    shape.equals(shapes.getLast())
+                            ? Long.MAX_VALUE
+                            : node.usedMemory() + (shape.keys() == Shape.Keys.HUGE ? SHARE : 1));
         }
-        assertThat(node.usedMemory()).as("the data of a full node").isGreaterThan(64 << 20);
-        digest = node.digest();
-        assertThat(digest).isNotEmpty();
+        assertThat(node.usedMemory()).as("the data of a full node").isGreaterThan(size.data / 2);
+    }
+
+    /// The digest after the filling.
+    List<String> digest() throws IOException {
+        if (digest == null) {
+            digest = node.digest();
+            assertThat(digest).isNotEmpty();
+        }
+        return digest;
+    }
+
+    /// Kills the node, copies its directory for [#startOver], and starts it.
+    void keepCopy() throws Exception {
         node.kill();
         copy(node.place.data(), folder.resolve("filled"));
         node.start().serving();
@@ -81,7 +95,7 @@ final class FullNode {
                     var batch = shape.after(elements, limit);
                     commands.addAll(batch.commands());
                     elements = Math.addExact(elements, batch.count());
-                    bytes += batch.count() * (batch.bytes() + 100L);
+                    bytes += batch.count() * (batch.bytes() + 200L);
                 }
                 for (var command : commands) {
                     connection.send(command);
@@ -141,7 +155,7 @@ final class FullNode {
     }
 
     SmallNode another() throws IOException {
-        others.add(new SmallNode(folder, "n" + ++names));
+        others.add(new SmallNode(folder, "n" + ++names, size));
         return others.getLast();
     }
 

@@ -201,7 +201,7 @@ record Shape(DataType<?, ?, ?> type, Keys keys, int valueBytes, boolean expires)
                         ? Math.min(keys.elements, (limit - 32) / (bytes + 3))
                         : keys.elements;
         var first = elements % perKey;
-        var count = Math.clamp((128 << 10) / (bytes + 20), 1, perKey - first);
+        var count = Math.clamp((64 << 10) / (bytes + 20), 1, perKey - first);
         return new Batch(this, type.name() + ":" + elements / perKey, first, count, bytes);
     }
 

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -62,11 +63,17 @@ class SizeMatrixTest {
             }
         }
         shapes.add(huge);
+        var cells =
+                Stream.of(Cell.Operation.values())
+                        .map(operation ->
+                                random.nextBoolean()
+                                        ? new Cell(operation, Cell.Victim.NONE)
+                                        : choose(Cell.of(operation).stream(), random));
+        var wanted = Pattern.compile(System.getProperty("minidote.sample", "")).asPredicate();
         run(
                 shapes,
-                Stream.of(Cell.Operation.values())
-                        .map(operation -> choose(Cell.of(operation).stream(), random))
-                        .toList());
+                cells.map(Cell::cheap).filter(cell -> wanted.test(cell.toString())).toList(),
+                size("reduced"));
     }
 
     @Test
@@ -75,7 +82,8 @@ class SizeMatrixTest {
         for (var type : List.of(EntryStream.TYPE, RecursiveResetMap.TYPE)) {
             run(
                     List.of(new Shape(type, Shape.Keys.HUGE, 500, true)),
-                    List.of(new Cell(Cell.Operation.BACKUP, Cell.Victim.NONE)));
+                    List.of(new Cell(Cell.Operation.BACKUP, Cell.Victim.NONE)),
+                    SmallNode.Size.FULL);
         }
     }
 
@@ -92,11 +100,16 @@ class SizeMatrixTest {
                             .filter(cell -> wanted.test(shape + "/" + cell))
                             .toList();
             if (!cells.isEmpty()) {
-                run(List.of(shape), cells);
+                run(List.of(shape), cells, size("full"));
             }
             count += cells.size();
         }
         assertThat(count).as("cells that match " + CELLS).isPositive();
+    }
+
+    private static SmallNode.Size size(String usual) {
+        return SmallNode.Size.valueOf(
+                System.getProperty("minidote.size", usual).toUpperCase(Locale.ROOT));
     }
 
     private static <T> T choose(Stream<T> options, Random random) {
@@ -104,11 +117,23 @@ class SizeMatrixTest {
         return all.get(random.nextInt(all.size()));
     }
 
-    private void run(List<Shape> shapes, List<Cell> cells) throws Exception {
+    private void run(List<Shape> shapes, List<Cell> cells, SmallNode.Size size) throws Exception {
         var name = (shapes.size() > 1 ? "all+" : "") + shapes.getLast() + "/";
-        var full = new FullNode(Files.createTempDirectory(folder, "shape"));
+        var full = new FullNode(Files.createTempDirectory(folder, "shape"), size);
         try {
-            if (!completes(name + "fill", full, () -> full.fill(shapes))) {
+            if (!completes(
+                    name + "fill",
+                    full,
+                    () -> {
+                        full.fill(shapes);
+                        var restarts = cells.stream().anyMatch(Cell::restarts);
+                        if (restarts) {
+                            var _ = full.digest();
+                        }
+                        if (restarts || cells.size() > 1) {
+                            full.keepCopy();
+                        }
+                    })) {
                 return;
             }
             var isIntact = true;

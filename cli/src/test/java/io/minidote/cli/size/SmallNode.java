@@ -26,18 +26,43 @@ final class SmallNode {
     static final int MEBIBYTES = 512;
     static final Duration PATIENCE = Duration.ofMinutes(5);
 
+    enum Size {
+        /// The default `memory.max`.
+        FULL(128 << 20, 140 << 20, "--log-retention-bytes=64MiB"),
+        /// An eighth of it. This finds wrong data, but hardly a lack of memory.
+        REDUCED(
+                16 << 20,
+                40 << 20,
+                "--memory-max=16MiB",
+                "--limit-value=1MiB",
+                "--limit-transaction=2MiB",
+                "--log-segment-bytes=4MiB",
+                "--log-retention-bytes=4MiB");
+
+        final int data;
+
+        /// More than the log and the memory keep for an absent member.
+        final int missedBytes;
+
+        @SuppressWarnings("ImmutableEnumChecker")
+        private final List<String> settings;
+
+        Size(int data, int missedBytes, String... settings) {
+            this.data = data;
+            this.missedBytes = missedBytes;
+            this.settings = List.of(settings);
+        }
+    }
+
     final NodePlace place;
-    private final List<String> settings =
-            new ArrayList<>(
-                    List.of(
-                            "--memory-total",
-                            MEBIBYTES + " MiB",
-                            "--log-retention-bytes",
-                            "64 MiB"));
+    private final List<String> settings = new ArrayList<>();
     private volatile NodeProcess process;
     private long peak;
 
-    SmallNode(Path folder, String name) throws IOException {
+    SmallNode(Path folder, String name, Size size) throws IOException {
+        settings.add("--memory-total=" + MEBIBYTES + "MiB");
+        settings.add("--test-faults=true");
+        settings.addAll(size.settings);
         var ports = FreePorts.find(2);
         place = LocalCluster.place(folder, name, ports.get(0), ports.get(1));
     }

@@ -34,6 +34,9 @@ public record Portion(boolean continues, List<Piece> pieces) {
     /// The writer carries out a portion of this size in a few milliseconds.
     private static final long USUAL_BYTES = 256 << 10;
 
+    /// The same for a stretch of a long string.
+    private static final long STRETCH_BYTES = 1 << 20;
+
     /// The words of a claim before its entries: group, consumer and time.
     private static final int CLAIM_HEAD = 3;
 
@@ -125,13 +128,14 @@ public record Portion(boolean continues, List<Piece> pieces) {
         var small =
                 Iterators.flatMap(
                         pieces,
-                        whole ->
-                                whole.divided(
-                                        (whole.type() == StringValue.TYPE
-                                                                && name + whole.bytes() <= most
-                                                        ? most
-                                                        : usual)
-                                                - name));
+                        whole -> {
+                            var ofString =
+                                    name + whole.bytes() <= most
+                                            ? most
+                                            : Math.min(STRETCH_BYTES, most / 2);
+                            return whole.divided(
+                                    (whole.type() == StringValue.TYPE ? ofString : usual) - name);
+                        });
         var batches = Iterators.batches(small, piece -> name + piece.bytes(), usual);
         var first = new Portion(continues, batches.hasNext() ? batches.next() : List.of());
         return Iterators.concat(
