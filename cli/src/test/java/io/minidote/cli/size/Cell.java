@@ -262,23 +262,25 @@ record Cell(Operation operation, Victim victim) {
                 if (first.shape().type().reset().isPresent()) {
                     full.node.call("DEL", first.key());
                 } else {
-                    full.await(
-                            "an empty key",
-                            () ->
-                                    !full.node
-                                            .call("MINIDOTE.CLEAR", "0", first.key(), "8000000")
-                                            .text()
-                                            .equals("MORE"));
+                    full.await("an empty key", () -> clears(full.node, first.key()));
                 }
             }
         }
         interrupt(full, full.peer, Cell::afterAMoment);
         awaitEqual(full);
         for (var first : full.firsts) {
-            // Each member keeps its own rights of a bounded counter.
+            // Nothing empties a set_go, and a counter_b remains with the value 0.
             if (!Set.of("set_go", "counter_b").contains(first.shape().type().name())) {
                 assertThat(full.peer.call("EXISTS", first.key()).number()).as(first.key()).isZero();
             }
+        }
+    }
+
+    /// A refusal for lack of rights requests them from the other member.
+    private static boolean clears(SmallNode node, String key) throws IOException {
+        try (var connection = node.connect()) {
+            var reply = connection.call("MINIDOTE.CLEAR", "0", key, "8000000");
+            return !reply.toString().contains("NORIGHTS") && !reply.orFail().text().equals("MORE");
         }
     }
 

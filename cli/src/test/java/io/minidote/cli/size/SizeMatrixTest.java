@@ -2,6 +2,7 @@ package io.minidote.cli.size;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.RecursiveResetMap;
@@ -78,13 +79,21 @@ class SizeMatrixTest {
 
     @Test
     @DisabledIfSystemProperty(named = CELLS, matches = ".+")
-    void backupOfOneStreamOrOneExpiringHashRestores() throws Exception {
-        for (var type : List.of(EntryStream.TYPE, RecursiveResetMap.TYPE)) {
-            run(
-                    List.of(new Shape(type, Shape.Keys.HUGE, 500, true)),
-                    List.of(new Cell(Cell.Operation.BACKUP, Cell.Victim.NONE)),
-                    SmallNode.Size.FULL);
-        }
+    void backupOfOneStreamRestores() throws Exception {
+        backUp(EntryStream.TYPE);
+    }
+
+    @Test
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    void backupOfOneExpiringHashRestores() throws Exception {
+        backUp(RecursiveResetMap.TYPE);
+    }
+
+    private void backUp(DataType<?, ?, ?> type) throws Exception {
+        run(
+                List.of(new Shape(type, Shape.Keys.HUGE, 500, true)),
+                List.of(new Cell(Cell.Operation.BACKUP, Cell.Victim.NONE)),
+                SmallNode.Size.FULL);
     }
 
     @Test
