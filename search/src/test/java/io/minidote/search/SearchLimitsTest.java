@@ -108,6 +108,27 @@ class SearchLimitsTest {
     }
 
     @Test
+    void levelsWithSeveralOperatorsFitIntoTheStack() throws IOException {
+        site.call("HSET a w `x y`");
+        site.call("HSET b w x");
+        assertThat(count("-(z|-".repeat(256) + "y" + ")".repeat(256))).isEqualTo("[1 a]");
+        assertThat(count("-(z|x -".repeat(256) + "y" + ")=>{$weight: 2}".repeat(256)))
+                .isEqualTo("[1 a]");
+    }
+
+    @Test
+    void longListsOfExclusionsAreAnswered() throws IOException {
+        site.call("FT.ALTER i SCHEMA ADD t TAG");
+        site.call("HSET a t t4999 n 4999");
+        site.call("HSET b t other n 7.7");
+        for (var part : List.of("-@t:{t#}", "-@n:[# #.5]", "@n!=#")) {
+            assertThat(count(list(5_000, i -> part.replace("#", "" + i)).replace('|', ' ')))
+                    .as(part)
+                    .isEqualTo("[1 b]");
+        }
+    }
+
+    @Test
     void scorersCountForMemoryAndTime() throws IOException {
         fill(30_000);
         awaitIndex();

@@ -184,9 +184,10 @@ final class LuceneQueries {
         var all = new BooleanQuery.Builder();
         var isRestricted = false;
         var texts = new ArrayList<Query>();
+        var excluded = new ArrayList<Clause>();
         for (var part : and.parts()) {
             switch (part) {
-                case Clause.Not(var inner) -> all.add(of(inner, weight), Occur.MUST_NOT);
+                case Clause.Not(var inner) -> excluded.add(inner);
                 case Clause.Preferred(var inner) -> all.add(of(inner, weight), Occur.SHOULD);
                 default -> {
                     var query = of(part, weight);
@@ -197,6 +198,11 @@ final class LuceneQueries {
                     }
                 }
             }
+        }
+        // As alternatives, the tags or ranges of a long list share one scorer.
+        for (var part :
+                excluded.size() > SHORT_LIST ? List.of(new Clause.Or(excluded)) : excluded) {
+            all.add(of(part, weight), Occur.MUST_NOT);
         }
         if (!isRestricted) {
             all.add(meter.postings(INDEXED, 1), Occur.FILTER);

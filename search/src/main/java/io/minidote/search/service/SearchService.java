@@ -52,6 +52,10 @@ public final class SearchService implements AutoCloseable {
 
     private static final int FEW_RESULTS = 200;
     private static final int SHORT_QUERY = 2_048;
+    private static final int FEW_LEVELS = 128;
+
+    /// Lucene's recursion in the deepest query exceeds the default stack.
+    private static final long WORKER_STACK = 8 << 20;
 
     /// FT.INFO waits for an index on this number of keys, and reports the progress of a larger one.
     private static final int FEW_KEYS = 2_000;
@@ -93,7 +97,11 @@ public final class SearchService implements AutoCloseable {
                         10,
                         TimeUnit.SECONDS,
                         new LinkedBlockingQueue<>(),
-                        Thread.ofPlatform().daemon().name("minidote-search-", 0).factory());
+                        Thread.ofPlatform()
+                                .daemon()
+                                .stackSize(WORKER_STACK)
+                                .name("minidote-search-", 0)
+                                .factory());
         workers.allowCoreThreadTimeOut(true);
         // A quarter of the memory for results stays free for searches.
         cursors =
@@ -253,7 +261,17 @@ public final class SearchService implements AutoCloseable {
         return lookup.kind() == Lookup.Kind.SEARCH
                 && node.shards() == null
                 && lookup.words().size() <= FEW_RESULTS
-                && lookup.words().getFirst().length() <= SHORT_QUERY;
+                && lookup.words().getFirst().length() <= SHORT_QUERY
+                && isShallow(lookup.words().getFirst());
+    }
+
+    /// Whether a query surely fits into the stack of a connection's thread.
+    private static boolean isShallow(Bytes query) {
+        var levels = 0;
+        for (var i = 0; i < query.length(); i++) {
+            levels += "(-~".indexOf(query.at(i)) < 0 ? 0 : 1;
+        }
+        return levels <= FEW_LEVELS;
     }
 
     /// Runs a search on the caller's thread without blocking; null if it takes too long for that.
