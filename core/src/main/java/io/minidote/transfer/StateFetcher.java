@@ -340,6 +340,9 @@ public final class StateFetcher {
             return;
         }
         if (fetch.number == 0) {
+            if (fetch.isResumable() && state.transfer() != fetch.announced) {
+                return; // the announcement has overtaken the chunks of an earlier transfer
+            }
             fetch.number = state.transfer();
             note("fetching the state of " + from);
             open(fetch, false);

@@ -59,6 +59,27 @@ class BrokenTransferTest extends TransferScenario {
         assertConverged(cluster);
     }
 
+    /// On a slow link, an announcement overtakes the chunks that are still queued.
+    @Test
+    void chunksOfAnEarlierTransferDoNotEndTheAnnouncedOne() {
+        var cluster = behind();
+        var a = cluster.machine("a");
+        cluster.fate =
+                message -> {
+                    if (!(message.content() instanceof PeerMessage.State state)) {
+                        return List.of(message);
+                    }
+                    var earlier =
+                            new PeerMessage.State(
+                                    state.transfer() - 1_000, state.index(), state.chunk());
+                    var bytes = PeerCodec.write(new Envelope(a.id, 0xC1, earlier));
+                    return List.of(new Message("a", "b", bytes), message);
+                };
+        heal(cluster);
+        assertThat(cluster.machine("b").notes).noneMatch(note -> note.contains("has ended"));
+        assertConverged(cluster);
+    }
+
     @Test
     void alteredChunksAreNotTaken() {
         var cluster = behind();
