@@ -145,6 +145,28 @@ class BrokenReadsTest {
     }
 
     @Test
+    void aReplicaPausesForAMergeThatNeverBegins() {
+        var refusal = new Response.Loading("merging the state of b in place");
+        checker("P8 available")
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        return actions.stream().map(this::refusingReads).toList();
+                                    }
+
+                                    private Action refusingReads(Action action) {
+                                        return action
+                                                        instanceof
+                                                        Action.Reply(var to, Response.Covered _)
+                                                ? new Action.Reply(to, refusal)
+                                                : action;
+                                    }
+                                }));
+    }
+
+    @Test
     void aReplicaThatIsCutOffDoesNotAnswer() {
         checker("P8 available")
                 .from(5)

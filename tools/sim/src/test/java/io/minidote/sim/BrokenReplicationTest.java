@@ -175,7 +175,7 @@ class BrokenReplicationTest {
     @Test
     void nothingIsEverSentTwice() {
         checker("P5 deliver")
-                .from(34)
+                .from(35)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

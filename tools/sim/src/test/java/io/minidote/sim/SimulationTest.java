@@ -44,11 +44,14 @@ class SimulationTest {
         for (var i = 0; i < SEEDS; i++) {
             runs.add(SimulationOptions.of(SimulationOptions.DRAWN_FROM + i));
         }
+        var results = results(runs);
+        assertThat(
+                        results.stream()
+                                .filter(it -> it.failure().isPresent())
+                                .map(SimulationResult::report))
+                .isEmpty();
         var tally = new Tally();
-        for (var result : results(runs)) {
-            assertThat(result.failure()).as(result.report()).isEmpty();
-            tally.add(result.tally());
-        }
+        results.forEach(result -> tally.add(result.tally()));
 
         // A change of the replicas changes each run, so a remembered seed may lose its rare event.
         for (var seed = 2_000L; seed < 2_000 + SPARE_SEEDS && !tally.zeros().isEmpty(); seed++) {
