@@ -33,7 +33,7 @@ class BrokenStrongTest {
     @Test
     void anAdditionRemovesTheContentThatHasExpiredAtItsReplica() {
         BrokenReplicas.checker("only the group ends lives")
-                .from(3)
+                .from(8)
                 .within(SEARCH.seeds())
                 .in(SEARCH.options())
                 .notices(
@@ -67,7 +67,7 @@ class BrokenStrongTest {
 
     @Test
     void everyCommittedEntryCounts() {
-        SEARCH.from(9)
+        SEARCH.from(17)
                 .notices(
                         new Subject.Maker() {
                             @Override
@@ -85,7 +85,7 @@ class BrokenStrongTest {
 
     @Test
     void lockIsRefusedWithoutAnEntry() {
-        SEARCH.from(7)
+        SEARCH.from(8)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -130,7 +130,7 @@ class BrokenStrongTest {
 
     @Test
     void commandWithoutResultIsSaidNotToHaveHappened() {
-        SEARCH.from(6)
+        SEARCH.from(8)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

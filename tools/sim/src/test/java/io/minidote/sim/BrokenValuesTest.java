@@ -47,7 +47,7 @@ class BrokenValuesTest {
     void whatHasExpiredGoesBeforeOthersSayThatItHas() {
         checker("nothing gone too early")
                 .within(MANY_SEEDS)
-                .from(7)
+                .from(77)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -110,7 +110,7 @@ class BrokenValuesTest {
     @Test
     void laterItemsOfACartAreNotShown() {
         checker("no item is lost")
-                .from(1)
+                .from(2)
                 .in(seed -> SimulationOptions.of(Setup.DOCUMENTS_FROM + seed))
                 .notices(
                         breaking(real ->
@@ -158,7 +158,7 @@ class BrokenValuesTest {
     @Test
     void anUpdateOfADocumentVanishes() {
         checker("no update vanishes")
-                .from(4)
+                .from(18)
                 .in(index ->
                         SimulationOptions.of(
                                 LongStream.iterate(SimulationOptions.DRAWN_FROM, seed -> seed + 1)
@@ -235,7 +235,7 @@ class BrokenValuesTest {
 
     @Test
     void aRemovalTakesTheTimeToLiveOfWhatItHasNotSeen() {
-        checker("no life is lost").within(MANY_SEEDS).from(113).notices(livesAsBefore());
+        checker("no life is lost").within(MANY_SEEDS).from(124).notices(livesAsBefore());
     }
 
     /// Replicas that write lives as the release before did, for clients that expect more.
@@ -294,6 +294,7 @@ class BrokenValuesTest {
     @Test
     void aReplicaHelpsItselfToTheRightsOfOthers() {
         checker("never below zero")
+                .from(5)
                 .notices((self, settings, saved) ->
                         new Broken(Subject.real(self, settings, saved)) {
                             @Override

@@ -67,6 +67,7 @@ class LimitsTest {
     void aReplicaThatAllowsTheWholeRemainderIsNoticed() {
         BrokenReplicas.checker("within the limit")
                 .in(LimitsTest::options)
+                .from(1)
                 .notices(
                         seated(shareholder ->
                                 new Shareholder(
