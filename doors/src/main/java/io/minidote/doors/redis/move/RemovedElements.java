@@ -67,11 +67,8 @@ final class RemovedElements {
             case RecursiveResetMap map when !map.onlyStrings() ->
                     Iterators.flatMap(
                             map.unsortedNames().iterator(),
-                            it ->
-                                    it.type() == StringValue.TYPE || it.type() == Expiry.TYPE
-                                            ? Collections.<Piece>emptyIterator()
-                                            : find(Piece.inside(path, it), map.get(it)));
-            default -> Collections.emptyIterator();
+                            it -> find(Piece.inside(path, it), map.get(it)));
+default -> Collections.emptyIterator();
         };
     }
 
