@@ -579,7 +579,7 @@
                 <test.tags>slow</test.tags>
                 <test.compiler>${test.optimiser}</test.compiler>
                 <test.few-forks>2</test.few-forks>
-                <test.many-forks>4</test.many-forks>
+                <test.many-forks>3</test.many-forks>
                 <format.phase>verify</format.phase>
             </properties>
             <build>

@@ -237,6 +237,36 @@
 
     <profiles>
         <profile>
+            <!-- Some tests fail if a wait of a few seconds expires, so they don't share the processors with others. -->
+            <id>slow</id>
+            <build>
+                <plugins>
+                    <plugin>
+                        <artifactId>maven-surefire-plugin</artifactId>
+                        <executions>
+                            <execution>
+                                <id>default-test</id>
+                                <configuration>
+                                    <excludedGroups>alone</excludedGroups>
+                                </configuration>
+                            </execution>
+                            <execution>
+                                <id>alone</id>
+                                <phase>integration-test</phase>
+                                <goals>
+                                    <goal>test</goal>
+                                </goals>
+                                <configuration>
+                                    <groups>alone</groups>
+                                    <forkCount>1</forkCount>
+                                </configuration>
+                            </execution>
+                        </executions>
+                    </plugin>
+                </plugins>
+            </build>
+        </profile>
+        <profile>
             <!-- Only the installation gets the plug-in. -Dminidote.no-tools builds the server without tools/. -->
             <id>tools</id>
             <activation>

@@ -256,7 +256,7 @@ class ShardedMovingTest extends ImportFixture {
         primary.run("INCR {b}; WAIT 2 0");
         replica.run("REPLICAOF NO ONE");
         shards.getLast().repeat(5, "SET {a}# " + "x".repeat(190_000));
-        shards.getLast().run("CONFIG SET maxmemory 1mb");
+        shards.getLast().run("CONFIG SET maxmemory 960kb"); // an import may take an eighth more
         primary.run("MULTI; INCR {b}; SET {a} " + "x".repeat(200_000) + "; EXEC");
         fails(follower.join(), ExitCode.FAILED, "OOM");
         shards.getLast().run("CONFIG SET maxmemory 0");

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("alone")
 class TortureTest {
 
     private static final Set<FaultKind> SYNC_FAILS = Set.of(FaultKind.SYNC_FAILS);
