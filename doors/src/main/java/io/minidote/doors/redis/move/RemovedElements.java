@@ -6,12 +6,10 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
-import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlyMap;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.crdt.pieces.Description;
 import io.minidote.crdt.pieces.Piece;
@@ -68,7 +66,7 @@ final class RemovedElements {
                     Iterators.flatMap(
                             map.unsortedNames().iterator(),
                             it -> find(Piece.inside(path, it), map.get(it)));
-default -> Collections.emptyIterator();
+            default -> Collections.emptyIterator();
         };
     }
 
