@@ -32,7 +32,7 @@ class BrokenStorageTest {
 
     @Test
     void answersAndMessagesLeaveBeforeTheyAreOnDisk() {
-        checker("P6 durable").notices(hasty());
+        checker("P6 durable").from(3).notices(hasty());
     }
 
     @Test
@@ -196,7 +196,7 @@ class BrokenStorageTest {
     @Test
     void aDiskThatIsLostOrPutBackGivesOutItsDotsAgain() {
         checker("one dot, one payload")
-                .from(16)
+                .from(34)
                 .notices(
                         new Subject.Maker() {
                             @Override
