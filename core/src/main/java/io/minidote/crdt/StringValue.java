@@ -282,10 +282,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
 
     /// Whether it is a single assignment without edits and increments: a _plain_ string.
     public boolean isPlain() {
-        return edits == Edits.NONE
-                && adjusted.totals().isEmpty()
-                && adjusted.assigned() instanceof DotFun.Entry<Adjusted.Assigned<Bytes>> only
-                && only.value().bases().isEmpty();
+        return adjusted.asPlain() != null && edits.equals(Edits.NONE);
     }
 
     /// The visible assignment; empty if edits have become one.
