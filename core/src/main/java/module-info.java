@@ -58,7 +58,8 @@ module io.minidote.core {
             io.minidote.http,
             io.minidote.node,
             io.minidote.sim;
-    exports io.minidote.execution to io.minidote.sim,
+    exports io.minidote.execution to
+            io.minidote.sim,
             io.minidote.doors,
             io.minidote.node,
             io.minidote.storage;
@@ -98,7 +99,8 @@ module io.minidote.core {
             io.minidote.search,
             io.minidote.sim,
             io.minidote.storage;
-    exports io.minidote.store to io.minidote.storage,
+    exports io.minidote.store to
+            io.minidote.storage,
             io.minidote.doors,
             io.minidote.node,
             io.minidote.sim;
@@ -113,8 +115,9 @@ module io.minidote.core {
             io.minidote.doors,
             io.minidote.node,
             io.minidote.sim;
-    exports io.minidote.transfer to io.minidote.storage;
-exports io.minidote.watch to
+    exports io.minidote.transfer to
+            io.minidote.storage;
+    exports io.minidote.watch to
             io.minidote.node,
             io.minidote.search;
 }
