@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// reads that of another worker. It prints `count KEY` and the three replies, or `failed KEY` and
 /// an error.
 @Tag("slow")
+@Tag("alone")
 class ClientsPageTest {
 
     private static final List<String> WORKERS =
