@@ -32,7 +32,7 @@ class ModulePathTest {
 
     /// The jars without those of the doors and the command.
     private static final String EMBEDDED =
-            "(minidote-(core|storage|node)-|(?!minidote|netty|prometheus|logback)).*\\.jar";
+            "(minidote-(core|storage|node|search)-|(?!minidote|netty|prometheus|logback)).*\\.jar";
 
     @TempDir private Path folder;
 
@@ -79,7 +79,9 @@ class ModulePathTest {
         var module =
                 Files.writeString(
                         folder.resolve("module-info.java"),
-                        "module shop { requires io.minidote.node; exports shop; }");
+                        "module shop { requires io.minidote.%s; exports shop; }"
+                                .formatted(
+                                        source.contains("io.minidote.search") ? "search" : "node"));
         var shop = Files.writeString(folder.resolve("Shop.java"), "package shop;\n" + source);
         var out = new PrintWriter(output);
         return ToolProvider.findFirst("javac")
