@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// at the second site of each database.
 @Timeout(300)
 @Tag("slow")
+@Tag("alone")
 class ReshardingClientsTest {
 
     private static final List<String> COUNTERS = List.of("a", "b", "c");

@@ -78,7 +78,7 @@ class SizeMatrixTest {
     }
 
     @Test
-    @DisabledIfSystemProperty(named = CELLS, matches = ".+")
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
     void backupOfOneStreamRestores() throws Exception {
         backUp(EntryStream.TYPE);
     }

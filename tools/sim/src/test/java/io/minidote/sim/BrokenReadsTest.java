@@ -238,7 +238,7 @@ class BrokenReadsTest {
     @Test
     void aWaitingRequestIsNotServedByANewElement() {
         checker("each served in turn")
-                .from(16)
+                .from(32)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -207,7 +207,7 @@ class BrokenReplicationTest {
     void whatWasLeftOutOfAClockIsNotPutBackIn() {
         checker("P4 converge")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(86)
+                .from(91)
                 .notices(breaking(TakesBriefsLiterally::new));
     }
 

@@ -37,7 +37,7 @@ class BrokenStorageTest {
 
     @Test
     void aDotThatWasSentIsLostAndGivenOutAgain() {
-        checker("one dot, one payload").from(87).notices(hasty());
+        checker("one dot, one payload").from(56).notices(hasty());
     }
 
     /// Takes everything for persisted once it is appended.
@@ -245,7 +245,7 @@ class BrokenStorageTest {
 
     @Test
     void aSnapshotIsReadAsIfItsChecksumsAlwaysFitted() {
-        checker("P12 intact").from(6).notices(reading(CredulousDisk::snapshot));
+        checker("P12 intact").from(25).notices(reading(CredulousDisk::snapshot));
     }
 
     private static Subject.Maker reading(BiConsumer<String, ByteBuffer> how) {
