@@ -3,12 +3,15 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
+import io.minidote.engine.context.IdentityCheck;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -75,8 +78,7 @@ class IdentityCheckTest {
         a.synced = disk.size();
         cluster.isolate("a");
         restartAndCheck();
-        cluster.now = cluster.now.plus(PATIENCE);
-        a.step();
+        run(PATIENCE);
         for (var i = 0; i < copy; i++) {
             assertThat(a.update(add("of the copy " + i))).isInstanceOf(Response.Updated.class);
         }
@@ -141,8 +143,7 @@ class IdentityCheckTest {
         cluster.cut("a", "c");
         restartAndCheck();
         assertThat(a.update(add("too early"))).isEqualTo(Cluster.NOT_YET);
-        cluster.now = cluster.now.plus(PATIENCE);
-        a.step();
+        run(PATIENCE);
         assertThat(a.update(add("alone"))).isInstanceOf(Response.Updated.class);
         assertThat(a.view.read(SET).value()).hasSize(2);
     }
@@ -172,7 +173,7 @@ class IdentityCheckTest {
         cluster.cut("a", "c");
         restartAndCheck();
         a.step(new Input.NameInUse(true));
-        cluster.now = cluster.now.plus(PATIENCE.multipliedBy(10));
+        run(PATIENCE.multipliedBy(10));
         assertThat(a.update(add("twice")))
                 .isInstanceOfSatisfying(
                         Response.Loading.class,
@@ -180,5 +181,25 @@ class IdentityCheckTest {
         a.step(new Input.NameInUse(false));
         a.step();
         assertThat(a.update(add("once"))).isInstanceOf(Response.Updated.class);
+    }
+
+    @Test
+    void aLongFirstTurnLeavesTheMembersTimeToConnect() {
+        var check = new IdentityCheck();
+        check.begin(List.of(new ReplicaId("b", 1)), PATIENCE, Instant.EPOCH);
+        for (var millis = 3_600; millis < 5_600; millis += 100) {
+            check.tick(Instant.ofEpochMilli(millis));
+            assertThat(check.isPassed()).as("after %d ms", millis).isFalse();
+        }
+        check.tick(Instant.ofEpochMilli(5_600));
+        assertThat(check.isPassed()).isTrue();
+    }
+
+    /// Lets time pass at a, without a pause.
+    private void run(Duration time) {
+        for (var i = 0; i < time.toSeconds(); i++) {
+            cluster.now = cluster.now.plusSeconds(1);
+            a.step();
+        }
     }
 }

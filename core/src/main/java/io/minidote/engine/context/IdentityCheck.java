@@ -29,6 +29,9 @@ public final class IdentityCheck {
     /// Time to wait for the other members once one of them has compared.
     private static final Duration AFTER_FIRST = Duration.ofSeconds(1);
 
+    /// A longer pause of this replica counts only this much: it could hear no member meanwhile.
+    private static final Duration LONGEST_TICK = Duration.ofSeconds(1);
+
     private final SortedSet<ReplicaId> awaited = new TreeSet<>();
 
     /// Maximum time for which a reachable member is waited for.
@@ -39,6 +42,7 @@ public final class IdentityCheck {
     private final Map<ReplicaId, Instant> uncompared = new TreeMap<>();
 
     private Instant until = Instant.EPOCH;
+    private Instant lastTick = Instant.EPOCH;
 
     /// Whether members hear another node under this replica's name.
     private boolean isNameInUse;
@@ -52,6 +56,7 @@ public final class IdentityCheck {
         awaited.addAll(others);
         others.forEach(this::unreachable);
         until = now.plus(atMost);
+        lastTick = now;
         isRunUnannounced = !others.isEmpty();
     }
 
@@ -96,6 +101,10 @@ public final class IdentityCheck {
     }
 
     public void tick(Instant now) {
+        if (!awaited.isEmpty() && now.isAfter(lastTick.plus(LONGEST_TICK))) {
+            until = until.plus(Duration.between(lastTick, now).minus(LONGEST_TICK));
+        }
+        lastTick = now;
         uncompared.values().removeIf(end -> !now.isBefore(end));
         if (!isNameInUse && !now.isBefore(until)) {
             awaited.clear();
