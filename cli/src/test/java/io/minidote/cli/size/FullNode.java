@@ -89,7 +89,8 @@ final class FullNode {
         try (var connection = node.connect()) {
             var limit = Capacity.of(connection.call(Capacity.REQUEST)).word();
             firsts.add(shape.after(0, limit));
-            for (var elements = 0; memory == Long.MAX_VALUE || node.usedMemory() < memory; ) {
+            for (var elements = 0;
+                    elements == 0 || memory == Long.MAX_VALUE || node.usedMemory() < memory; ) {
                 var commands = new ArrayList<List<String>>();
                 for (var bytes = 0L; bytes < PIPELINE_BYTES; ) {
                     var batch = shape.after(elements, limit);
