@@ -261,7 +261,8 @@ record Cell(Operation operation, Victim victim) {
             for (var first : full.firsts) {
                 if (first.shape().type().reset().isPresent()) {
                     full.node.call("DEL", first.key());
-                } else {
+                } else if (!first.shape().type().name().equals("counter_b")) {
+                    // A copied directory is a new replica, without the rights of a counter_b.
                     full.await("an empty key", () -> clears(full.node, first.key()));
                 }
             }
@@ -269,7 +270,7 @@ record Cell(Operation operation, Victim victim) {
         interrupt(full, full.peer, Cell::afterAMoment);
         awaitEqual(full);
         for (var first : full.firsts) {
-            // Nothing empties a set_go, and a counter_b remains with the value 0.
+            // Nothing empties a set_go, and a counter_b remains.
             if (!Set.of("set_go", "counter_b").contains(first.shape().type().name())) {
                 assertThat(full.peer.call("EXISTS", first.key()).number()).as(first.key()).isZero();
             }

@@ -92,7 +92,8 @@ final class FullNode {
             for (var elements = 0;
                     elements == 0 || memory == Long.MAX_VALUE || node.usedMemory() < memory; ) {
                 var commands = new ArrayList<List<String>>();
-                for (var bytes = 0L; bytes < PIPELINE_BYTES; ) {
+                var most = memory == Long.MAX_VALUE ? PIPELINE_BYTES : PIPELINE_BYTES / 16;
+                for (var bytes = 0L; bytes < most; ) {
                     var batch = shape.after(elements, limit);
                     commands.addAll(batch.commands());
                     elements = Math.addExact(elements, batch.count());
@@ -110,6 +111,9 @@ final class FullNode {
                 }
                 if (!errors.isEmpty()) {
                     assertThat(errors.getFirst()).as("%s", shape).startsWith("OOM");
+                    assertThat(memory)
+                            .as("only the last shape fills the node")
+                            .isEqualTo(Long.MAX_VALUE);
                     return;
                 }
             }
