@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.cli.server.Server;
 import io.minidote.client.ExitCode;
+import io.minidote.client.InfoFields;
 import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.migration.backup.BackupContents;
@@ -228,14 +229,14 @@ class BackupTest {
         assertThat(run(a, "backup", file.toString()).exitCode()).isZero();
         var size = new BackupContents(file, true).size;
 
-        var used =
-                atA.call("INFO", "memory")
-                        .text()
-                        .lines()
-                        .filter(line -> line.startsWith("used_memory:"))
-                        .mapToLong(line -> Long.parseLong(line.substring(line.indexOf(':') + 1)))
-                        .sum();
-        assertThat(size.memory()).isCloseTo(used, withinPercentage(5));
+        // INFO shows a status that the node reads twice a second.
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(() ->
+                        assertThat(size.memory()).isCloseTo(usedMemory(), withinPercentage(5)));
+    }
+
+    private long usedMemory() throws IOException {
+        return InfoFields.of(atA.call("INFO", "memory").text()).number("used_memory", 0);
     }
 
     @Test
