@@ -193,8 +193,8 @@ public final class ByteTree implements Weighed {
             var before = branch.before(first);
             var end = Math.min(to, branch.before(first + 1));
             var child = in(branch.children[first], from - before, end - before, by);
-            return first == last && !(child instanceof Row) && !branch.loses(first, child)
-                    ? branch.with(first, child)
+            return first == last
+                    ? branch.replace(first, child)
                     : regroup(branch, first, child, last, to);
         }
 
@@ -206,9 +206,7 @@ public final class ByteTree implements Weighed {
                 TreeBranch.forEachLeaf(
                         branch.children[i], leaf -> removed += leaf.length - TreeLeaf.HEADER);
             }
-            if (first < last) {
-                row.add(in(branch.children[last], 0, to - branch.before(last), nothing));
-            }
+            row.add(in(branch.children[last], 0, to - branch.before(last), nothing));
             row.add(branch, last + 1, branch.children.length);
             return row.parents();
         }

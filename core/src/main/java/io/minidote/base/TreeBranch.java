@@ -93,8 +93,21 @@ final class TreeBranch {
         return Arrays.equals(ends, other.ends);
     }
 
-    /// Replaces a child. Arrays that stay the same are shared.
-    TreeBranch with(int index, Object child) {
+    /// Replaces a child by a node or a row of nodes, and returns a node or a row.
+    Object replace(int index, Object changed) {
+        var child = changed instanceof Row row && row.length == 1 ? row.nodes[0] : changed;
+        if (!(child instanceof Row) && !loses(index, child)) {
+            return with(index, child);
+        }
+        var row = new Row(children.length + 2);
+        row.add(this, 0, index);
+        row.add(child);
+        row.add(this, index + 1, children.length);
+        return row.parents();
+    }
+
+    /// Arrays that stay the same are shared.
+    private TreeBranch with(int index, Object child) {
         var others = children.clone();
         others[index] = child;
         var otherOrders = orders;
@@ -111,7 +124,7 @@ final class TreeBranch {
     }
 
     /// Whether a child is empty after a change, or so small that it joins a neighbour.
-    boolean loses(int index, Object child) {
+    private boolean loses(int index, Object child) {
         return fill(child) < TreeLeaf.LONGEST / 3
                 && (size(child) == 0
                         || index > 0 && areJoined(children[index - 1], child)

@@ -205,11 +205,13 @@ public final class TreeEditor {
                 return intoLeaf((byte[]) node, end);
             }
             var count = branch.children.length;
+            if (next + 1 == end) {
+                return intoOneChild(branch);
+            }
             var row = new Row(count + 2);
             var done = 0;
             while (next < end) {
-                var change = new TreeEntry(changes.leaf(next), changes.index(next));
-                var child = branch.childFor(change.order(), change.name());
+                var child = childForNext(branch);
                 row.add(branch, done, child);
                 done = child + 1;
                 var upTo =
@@ -218,6 +220,17 @@ public final class TreeEditor {
             }
             row.add(branch, done, count);
             return row.parents();
+        }
+
+        private int childForNext(TreeBranch branch) {
+            var change = new TreeEntry(changes.leaf(next), changes.index(next));
+            return branch.childFor(change.order(), change.name());
+        }
+
+        /// In a large tree most branches get a single change. They share their other arrays.
+        private Object intoOneChild(TreeBranch branch) {
+            var index = childForNext(branch);
+            return branch.replace(index, into(branch.children[index], next + 1));
         }
 
         /// The end of the changes that come before a node.
