@@ -221,6 +221,7 @@ final class RemoteApplier {
         lender.delivered(tagged);
         strong.applied(tagged);
         context.outbox.append(delivery.frame());
+        context.count(tagged.payload());
         context.changed = true;
     }
 }

@@ -180,6 +180,12 @@ public final class Replica {
             replayed = replayed.max(tagged.time());
         }
         context.outbox.replayed();
+        context.count(tagged.payload());
+    }
+
+    /// The number of elements that all replayed and logged transactions have changed.
+    public long changedElements() {
+        return context.changedElements();
     }
 
     /// The objects after the last [#replay], for checks before the first step.

@@ -3,7 +3,6 @@ package io.minidote.runtime;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.base.Bytes;
-import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SavedCodec;
@@ -98,8 +97,8 @@ public final class Archive {
     private Instant nextAt;
     private final SnapshotThreshold threshold;
 
-    /// The [changes][SnapshotThreshold#changes] in the log behind the newest snapshot.
-    private long changes;
+    /// The replica's number of changed elements at the newest snapshot.
+    private long changesAtSnapshot;
 
     /// The snapshot of the merge in progress. No other snapshot is due meanwhile.
     private @Nullable SnapshotDraft draft;
@@ -165,7 +164,7 @@ public final class Archive {
     /// @param appended how many bytes have been appended in all incarnations
     void begin(Incarnation incarnation, long appended) throws IOException {
         bytesAtSnapshot = appended - incarnation.replayedBytes();
-        changes = incarnation.replayedChanges();
+        changesAtSnapshot = 0;
         countSnapshots(incarnation);
         keptLog = Action.KeepLog.NOTHING;
         warnOfSmallDisk(incarnation.log());
@@ -194,12 +193,9 @@ public final class Archive {
         return appended > bytesAtSnapshot;
     }
 
-    void count(Frame appended) {
-        changes += SnapshotThreshold.changes(appended);
-    }
-
     /// Whether a snapshot is due.
-    boolean due(long appended, Instant now) {
+    boolean due(Incarnation incarnation, long appended, Instant now) {
+        var changes = incarnation.replica().changedElements() - changesAtSnapshot;
         var much = threshold.isReached(appended - bytesAtSnapshot, changes, newestBytes, now);
         var late = lacks(appended) && !now.isBefore(nextAt);
         var early = lacks(appended) && pressed;
@@ -227,7 +223,7 @@ public final class Archive {
 
     void save(Incarnation incarnation, SavedState saved, long appended) {
         var before = bytesAtSnapshot;
-        changes = 0;
+        changesAtSnapshot = incarnation.replica().changedElements();
         bytesAtSnapshot = appended;
         saver =
                 CompletableFuture.runAsync(
@@ -412,7 +408,7 @@ public final class Archive {
         incarnation.log().adopt(saved.appends(), saved.view().clock());
         later(incarnation, () -> incarnation.snapshots().deleteBefore(saved.appends()));
         bytesAtSnapshot = appended;
-        changes = 0;
+        changesAtSnapshot = incarnation.replica().changedElements();
         if (newestBytes >= WORTH_COLLECTING) {
             OldVersions.collectSoon();
         }

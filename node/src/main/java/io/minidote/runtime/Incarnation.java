@@ -24,14 +24,8 @@ import java.util.function.Consumer;
 ///
 /// @param number counts the incarnations of a process, from 1
 /// @param replayedBytes the size of the log behind the newest snapshot
-/// @param replayedChanges the [changes][SnapshotThreshold#changes] in it
 public record Incarnation(
-        int number,
-        Replica replica,
-        OperationLog log,
-        Snapshots snapshots,
-        long replayedBytes,
-        long replayedChanges) {
+        int number, Replica replica, OperationLog log, Snapshots snapshots, long replayedBytes) {
 
     private static final Layout LAYOUT =
             Layout.OUTSIDE.taking(new ChunkReserve()).telling(OldVersions::collect);
@@ -102,7 +96,7 @@ public record Incarnation(
                         replay::await,
                         new Notes("replaying the log", note));
         snapshots.deleteBefore(OperationLog.replayableFrom(storage.log()));
-        return new Incarnation(number, replica, log, snapshots, replay.bytes(), replay.changes());
+        return new Incarnation(number, replica, log, snapshots, replay.bytes());
     }
 
     private static Layout layout() {
@@ -119,7 +113,6 @@ public record Incarnation(
                         storage.replica(), options.replica().apply(nonZero()), SavedState.NOTHING),
                 log,
                 snapshots,
-                0,
                 0);
     }
 

@@ -50,7 +50,6 @@ final class LogReplay implements Consumer<Frame> {
     private List<Tagged<Transaction>> batch = new ArrayList<>(BATCH);
     private int changes;
     private long bytes;
-    private long allChanges;
     private long batchBytes;
 
     /// The objects of the snapshot, which the replica keeps until its first step.
@@ -77,11 +76,6 @@ final class LogReplay implements Consumer<Frame> {
         return bytes;
     }
 
-    /// See [SnapshotThreshold#changes].
-    long changes() {
-        return allChanges;
-    }
-
     @Override
     public void accept(Frame frame) {
         var origin = frame.first().replica();
@@ -99,7 +93,6 @@ final class LogReplay implements Consumer<Frame> {
             }
         }
         bytes += OperationLog.cost(frame);
-        allChanges += SnapshotThreshold.changes(frame);
         batchBytes += frame.bytes().length();
         if (Math.max(batch.size(), changes) >= BATCH || batchBytes >= BATCH_BYTES) {
             apply();

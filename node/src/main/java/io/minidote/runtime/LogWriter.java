@@ -188,7 +188,6 @@ public final class LogWriter {
         var bytes = 0L;
         for (var frame : frames) {
             bytes += OperationLog.cost(frame);
-            archive.count(frame);
         }
         if (bytes <= incarnation.log().room()) {
             incarnation.log().append(frames);

@@ -1,7 +1,6 @@
 package io.minidote.runtime;
 
 import io.minidote.base.Durations;
-import io.minidote.broadcast.Frame;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -22,11 +21,8 @@ final class SnapshotThreshold {
 
     private static final int LEAST_CHANGES = 200_000;
 
-    /// An update with many elements counts as one more change for this many bytes.
-    private static final int FRAME_BYTES_FOR_CHANGE = 256;
-
-    /// No effect is shorter. A frame with more dots has reserved them for elements or parts.
-    private static final int EFFECT_BYTES = 8;
+    /// Long values count as one more change for this many bytes of the log.
+    private static final int LOG_BYTES_FOR_CHANGE = 1 << 10;
 
     /// Snapshots that only shorten the replay get a twentieth of a processor, and a third of a slow
     /// disk.
@@ -35,22 +31,29 @@ final class SnapshotThreshold {
     private static final int REST_TO_DURATION = 2;
     private static final Duration LEAST_REST = Duration.ofSeconds(10);
 
+    /// The rate of changes is measured over this time.
+    private static final Duration PERIOD = Duration.ofSeconds(5);
+
     private final long least;
     private final boolean scales;
-    private volatile Instant restsUntil;
+
+    /// @param earliestEnd is not before the end of the rest before, so each rest has one snapshot
+    ///   at most
+    private record Rest(Duration length, Instant earliestEnd, Instant end) {}
+
+    private volatile Rest rest;
+
+    private Instant periodBegan;
+    private long changesBeforePeriod;
+    private long changesPerSecond;
 
     /// @param least `snapshot.log-bytes`
     /// @param scales false if the operator has set it
     SnapshotThreshold(long least, boolean scales, Instant now) {
         this.least = least;
         this.scales = scales;
-        restsUntil = now.plus(LEAST_REST);
-    }
-
-    /// An estimate of the work of replaying a frame.
-    static int changes(Frame frame) {
-        var bytes = frame.bytes().length();
-        return Math.min(frame.dots(), 1 + bytes / EFFECT_BYTES) + bytes / FRAME_BYTES_FOR_CHANGE;
+        rest = new Rest(LEAST_REST, now.plus(LEAST_REST), now.plus(LEAST_REST));
+        periodBegan = now;
     }
 
     /// A snapshot has ended.
@@ -62,18 +65,43 @@ final class SnapshotThreshold {
                         LEAST_REST,
                         Durations.times(work, REST_TO_WORK),
                         Durations.times(Duration.between(began, ended), REST_TO_DURATION));
-        restsUntil = ended.plus(Collections.max(rests));
+        var length = Collections.max(rests);
+        rest =
+                new Rest(
+                        length,
+                        Collections.max(List.of(rest.end(), ended.plus(LEAST_REST))),
+                        ended.plus(length));
     }
 
     /// @param bytes of the log behind the newest snapshot
-    /// @param changes in these bytes
+    /// @param elements that these bytes change
     /// @param newest the size of that snapshot
-    boolean isReached(long bytes, long changes, long newest, Instant now) {
+    boolean isReached(long bytes, long elements, long newest, Instant now) {
         if (!scales) {
             return bytes >= least;
         }
+        var changes = elements + bytes / LOG_BYTES_FOR_CHANGE;
+        measureRate(changes, now);
+        var limit = Math.max(LEAST_CHANGES, newest / SNAPSHOT_BYTES_FOR_CHANGE);
         return bytes >= Math.max(least, LOG_TO_SNAPSHOT * newest)
-                || (changes >= Math.max(LEAST_CHANGES, newest / SNAPSHOT_BYTES_FOR_CHANGE)
-                        && !now.isBefore(restsUntil));
+                || (changes >= limit && hasRested(limit, now));
+    }
+
+    private void measureRate(long changes, Instant now) {
+        var seconds = now.getEpochSecond() - periodBegan.getEpochSecond();
+        if (seconds >= PERIOD.toSeconds()) {
+            if (changes >= changesBeforePeriod) {
+                changesPerSecond = (changes - changesBeforePeriod) / seconds;
+            }
+            changesBeforePeriod = changes;
+            periodBegan = now;
+        }
+    }
+
+    /// A rest ends early after a bulk load, because the next snapshot is then far away.
+    private boolean hasRested(long limit, Instant now) {
+        var current = rest;
+        var isCalm = changesPerSecond * current.length().toSeconds() < limit;
+        return !now.isBefore(current.end()) || (isCalm && !now.isBefore(current.earliestEnd()));
     }
 }

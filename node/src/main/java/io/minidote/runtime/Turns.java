@@ -202,7 +202,7 @@ final class Turns {
         turnBegan = began;
         node.strong.moveInputsTo(inputs);
         statusReader.inspect(now, inputs);
-        if (node.archive.due(node.writer.appendedBytes(), now)) {
+        if (node.archive.due(node.incarnation(), node.writer.appendedBytes(), now)) {
             inputs.add(new Input.Capture());
         }
         var actions = step(inputs);

@@ -2,10 +2,6 @@ package io.minidote.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.base.Bytes;
-import io.minidote.broadcast.Frame;
-import io.minidote.clock.Dot;
-import io.minidote.clock.ReplicaId;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,7 +16,8 @@ class SnapshotThresholdTest {
     })
     void bytesOrChangesReachIt(boolean scales, long newest, long bytes, long changes) {
         var threshold = new SnapshotThreshold(256, scales, Instant.EPOCH);
-        assertThat(threshold.isReached(bytes - 1, changes - 1, newest, Instant.MAX)).isFalse();
+        assertThat(threshold.isReached(bytes - 1, 0, newest, Instant.EPOCH)).isFalse();
+        assertThat(threshold.isReached(1, changes - 1, newest, Instant.MAX)).isFalse();
         assertThat(threshold.isReached(bytes, 0, newest, Instant.EPOCH)).isTrue();
         assertThat(threshold.isReached(1, changes, newest, Instant.MAX)).isEqualTo(scales);
     }
@@ -35,10 +32,14 @@ class SnapshotThresholdTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1, 40, 1", "64, 1024, 68", "1, 25600, 101", "1000, 16, 3"})
-    void effectsAndTheirElementsCount(int dots, int bytes, int changes) {
-        var frame =
-                new Frame(new Dot(new ReplicaId("a", 1), 1), dots, Bytes.owning(new byte[bytes]));
-        assertThat(SnapshotThreshold.changes(frame)).isEqualTo(changes);
+    @CsvSource({"1000, 1, true", "50000, 1, false", "1000, 2, false"})
+    void theEndOfABulkLoadShortensOneRest(int rate, int snapshots, boolean isDue) {
+        var threshold = new SnapshotThreshold(256, true, Instant.EPOCH);
+        for (var i = 0; i < snapshots; i++) {
+            threshold.wrote(Instant.EPOCH, Instant.EPOCH, Duration.ofSeconds(5));
+        }
+        assertThat(threshold.isReached(1, 1_000_000, 0, Instant.ofEpochSecond(20))).isFalse();
+        assertThat(threshold.isReached(1, 1_000_000 + 5 * rate, 0, Instant.ofEpochSecond(25)))
+                .isEqualTo(isDue);
     }
 }

@@ -22,6 +22,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
+import io.minidote.crdt.EffectSize;
 import io.minidote.execution.ChangeListener;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.JoinDecision;
@@ -105,6 +106,8 @@ public final class ReplicaContext {
 
     /// Whether the working state differs from what was last handed out for publishing.
     public boolean changed;
+
+    private long changedElements;
 
     /// Whether an interactive transaction is open or about to begin. Its updates will be concurrent
     /// with those that its view lacks.
@@ -394,11 +397,23 @@ public final class ReplicaContext {
         blockedUpdates.delivered(tagged.payload().effects());
     }
 
+    /// Counts the changed elements of a transaction in the log.
+    public void count(Transaction logged) {
+        for (var effect : logged.effects()) {
+            changedElements += EffectSize.of(effect.effect());
+        }
+    }
+
+    public long changedElements() {
+        return changedElements;
+    }
+
     /// A transaction of this replica has been applied.
     public void applied(Tagged<Transaction> tagged, OwnFrame own) {
         watches.delivered(tagged, changedObjects.build());
         directDependencies.issued();
         outbox.append(own);
+        count(tagged.payload());
         changed = true;
     }
 
