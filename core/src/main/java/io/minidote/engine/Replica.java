@@ -207,6 +207,10 @@ public final class Replica {
     ///
     /// @throws UpdateFailed if the update of a peer can't be applied
     public List<Action> step(List<Input> inputs) {
+return step(inputs, StepLimit.NONE); }
+
+/// The same for the inputs that a limit admits.
+public List<Action> step(List<Input> inputs, StepLimit limit) {
         if (!context.hasBegun()) {
             for (var input : inputs) {
                 if (input instanceof Input.Tick tick) {
@@ -228,11 +232,12 @@ public final class Replica {
             release();
             return context.outbox.drain();
         }
-        for (var from = 0; from < inputs.size(); from += TOGETHER) {
-            var some = inputs.subList(from, Math.min(from + TOGETHER, inputs.size()));
-            fetchEach(some);
-            some.forEach(this::take);
-        }
+        writer.limitBatches(limit);
+for (var i = 0; i < inputs.size(); i++) {
+if (i % TOGETHER == 0) { fetchEach(inputs.subList(i, Math.min(i + TOGETHER, inputs.size()))); }
+take(inputs.get(i), i, limit);
+}
+writer.limitBatches(StepLimit.NONE);
         writer.endShared();
         strongHandler.deliver();
         clientRequests.afterDelivery();
@@ -286,9 +291,11 @@ public final class Replica {
         }
     }
 
-    private void take(Input input) {
+    private void take(Input input, int index, StepLimit limit) {
         var isOfClient = input instanceof Input.Request || input instanceof Input.GiveUp;
-        if (isOfClient && !writer.roomQueue.admits(Stage.ARRIVED)) {
+        var lacksRoom = isOfClient && !writer.roomQueue.admits(Stage.ARRIVED);
+if (!limit.admits(index, lacksRoom)) { return; }
+if (lacksRoom) {
             writer.roomQueue.add(Stage.ARRIVED, () -> takeNow(input));
         } else {
             takeNow(input);

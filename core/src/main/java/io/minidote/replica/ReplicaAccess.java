@@ -97,8 +97,7 @@ public interface ReplicaAccess {
         strong(
                 VectorClock.EMPTY,
                 deadline,
-                List.of(Bytes.EMPTY),
-                response -> {
+                List.of(Bytes.EMPTY), ClientCallback.around(answer, response -> {
                     var result =
                             response instanceof Response.UpdatedEach each
                                     ? each.results().getFirst()
@@ -110,8 +109,7 @@ public interface ReplicaAccess {
                                 case Response failure -> failure;
                                 default -> new Response.Covered(view());
                             });
-                });
-        flush();
+                })); flush();
     }
 
     /// Queues an update that may block until an object exists ([Intent.Outcome.Expects]).
@@ -175,7 +173,11 @@ public interface ReplicaAccess {
     /// @return ends it, from any thread
     Runnable notice(Consumer<KeyChange> listener);
 
-    /// Starts the queued updates. Otherwise they may wait some milliseconds for the next turn.
+    /// Whether the queue of updates is nearly full. Clients with unanswered requests should then
+/// leave the rest to the others.
+default boolean isCrowded() { return false; }
+
+/// Starts the queued updates. Otherwise they may wait some milliseconds for the next turn.
     void flush();
 
     /// The same, but if the updates are few and brief, the caller's thread runs them and their

@@ -417,14 +417,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             Instant deadline,
             Watcher watcher,
             Consumer<Response> answer) {
-        ask(
-                response -> {
-                    if (response instanceof Response.Watching(var number)) {
+        ask(ClientCallback.around(answer, response -> { if (response instanceof Response.Watching(var number)) {
                         loop().gateway().watches(number, watcher);
                     }
                     answer.accept(response);
-                },
-                id -> new Input.Watch(id, atLeast, clock.deadline(deadline), what));
+                }), id -> new Input.Watch(id, atLeast, clock.deadline(deadline), what));
     }
 
     @Override
@@ -445,7 +442,9 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         RequestQueue.update(runtime, call, answer, input);
     }
 
-    void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
+    @Override public boolean isCrowded() { return RequestQueue.isCrowded(runtime); }
+
+void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
         RequestQueue.ask(runtime, answer, request);
     }
 

@@ -161,7 +161,10 @@ public final class ClientGateway {
         ofThisTurn.add(request);
     }
 
-    /// Moves the unanswered requests of the turn to those that wait.
+    /// Forgets the last `count` added requests, which return to the mailbox.
+void withdraw(int count) { ofThisTurn.subList(ofThisTurn.size() - count, ofThisTurn.size()).clear(); }
+
+/// Moves the unanswered requests of the turn to those that wait.
     void endTurn() {
         var blocked = 0L;
         for (var request : ofThisTurn) {

@@ -125,9 +125,8 @@ public final class LogWriter {
         return syncs;
     }
 
-    /// The moving average of the duration of a sync.
-    long syncNanos() {
-        return syncNanos;
+    /// The moving average of the time for which a turn waits for its sync.
+long syncNanos() { return always ? syncNanos : 0;
     }
 
     // --- in a turn

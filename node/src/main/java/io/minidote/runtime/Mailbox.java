@@ -23,6 +23,13 @@ import java.util.TreeMap;
 public final class Mailbox {
 
     sealed interface Mail {
+/// Whether it keeps its place among the requests of a client.
+default boolean isOfClient() { return this instanceof Request || this instanceof Event(_, Input.GiveUp _); }
+
+/// Whether it keeps its place among the messages.
+default boolean isOfPeer() { return this instanceof Message || this instanceof Event(_, var input) && (input instanceof Input.Connected || input instanceof Input.Disconnected); }
+
+
         /// @param count how many requests it contains
         /// @param isBrief whether each of them is done in microseconds
         record Request(Input.Request input, int count, boolean isBrief) implements Mail {}
@@ -52,12 +59,8 @@ public final class Mailbox {
     /// After this number of requests the consumer is woken: it begins while the rest are read.
     private static final int ENOUGH = 256;
 
-    /// This number of brief requests counts as one other input.
-    private static final int BRIEF_FOR_ONE = 8;
-
-    /// If more are taken at a time, the rest moves to a new queue: adding references to an old
-    /// object costs the garbage collector more.
-    private static final int MANY = 32;
+    /// A longer message of updates is divided.
+private static final int PORTION_BYTES = 16 << 10;
 
     /// Up to this number of brief requests, the thread that has read them is faster than a wake-up
     /// of the loop's thread.
@@ -76,20 +79,20 @@ public final class Mailbox {
     /// Beyond this number of bytes of messages, urgent ones pass bulk data, as they do on the link.
     private static final int BACKLOG_BYTES = 1 << 20;
 
-    private final int mostRequests;
+    private final RequestLine line;
     private final long mostBytes;
     private final ConsumerLock lock = new ConsumerLock();
-    private Deque<Mail> mails = new ArrayDeque<>();
+    
+/// The messages and events.
+private Deque<Mail> mails = new ArrayDeque<>();
 
     /// The share of each peer in [#bytes]; peers without messages are absent.
     private final Map<ReplicaId, Long> held = new TreeMap<>();
 
-    private int requests;
+    /// How many events may pass messages.
+private int passing;
 
-    /// How many mails contain them.
-    private int mailed;
-
-    /// How many requests and messages are not brief.
+/// How many messages are not brief.
     private int lasting;
 
     private int messages;
@@ -102,8 +105,7 @@ public final class Mailbox {
     /// Whether an urgent message has come behind a backlog since the latest [#take].
     private boolean hasUrgentBehind;
 
-    /// Whether requests passed messages in the latest [#take].
-    private boolean overtook;
+    
 
     /// The remaining takes of [#AFTER_MANY].
     private int leftToLoop;
@@ -113,7 +115,7 @@ public final class Mailbox {
     private boolean closed;
 
     public Mailbox(int mostRequests, long mostBytes) {
-        this.mostRequests = mostRequests;
+        line = new RequestLine(mostRequests);
         this.mostBytes = mostBytes;
     }
 
@@ -132,16 +134,13 @@ public final class Mailbox {
             if (closed) {
                 return Offer.CLOSED;
             }
-            if (requests >= most(request)) {
+            if (!line.hasRoom(request)) {
                 return Offer.FULL;
             }
-            if ((requests + count) / ENOUGH > requests / ENOUGH) {
+            if ((line.requests() + count) / ENOUGH > line.requests() / ENOUGH) {
                 lock.wake();
             }
-            requests += count;
-            mailed++;
-            lasting += isBrief ? 0 : 1;
-            mails.add(new Mail.Request(request, count, isBrief));
+            line.add(new Mail.Request(request, count, isBrief));
             return Offer.TAKEN;
         } finally {
             lock.unlock();
@@ -171,7 +170,7 @@ public final class Mailbox {
     boolean isUrgent() {
         lock.lock();
         try {
-            return mails.size() > patient;
+            return !line.isEmpty() || mails.size() > patient;
         } finally {
             lock.unlock();
         }
@@ -181,7 +180,7 @@ public final class Mailbox {
     boolean hasMoreThanMessages() {
         lock.lock();
         try {
-            return mails.size() > messages;
+            return !line.isEmpty() || mails.size() > messages;
         } finally {
             lock.unlock();
         }
@@ -191,7 +190,7 @@ public final class Mailbox {
     boolean hasMoreThanFewUpdates() {
         lock.lock();
         try {
-            if (bytes > FEW_BYTES / 2) {
+            if (!line.isEmpty() || bytes > FEW_BYTES / 2) {
                 return true;
             }
             for (var mail : mails) {
@@ -220,24 +219,16 @@ public final class Mailbox {
         try {
             return lasting == 0
                     && leftToLoop == 0
-                    && requests <= FEW
+                    && line.isBrief() && line.requests() <= FEW
                     && bytes <= FEW_BYTES
-                    && mailed + messages == mails.size();
+                    && messages == mails.size();
         } finally {
             lock.unlock();
         }
     }
 
-    /// Updates leave an eighth of the room to questions, so that a busy node can still report its
-    /// status.
-    private int most(Input.Request request) {
-        return request instanceof Input.Update
-                        || request instanceof Input.Updates
-                        || request instanceof Input.Commit
-                        || request instanceof Input.Strong
-                ? mostRequests - mostRequests / 8
-                : mostRequests;
-    }
+    /// Whether three quarters of the room for requests are taken.
+public boolean isCrowded() { lock.lock(); try { return line.isCrowded(); } finally { lock.unlock(); } }
 
     /// Drops the message when it does not fit beside others: it will be asked for again. One is
     /// always taken, however large. A peer with messages here may not have more than is left for
@@ -247,7 +238,7 @@ public final class Mailbox {
     /// The consumer is not woken, as for requests.
     public void offer(Input.Received message, int length) {
         var content = message.envelope().message();
-        if (length > MessageQuota.LEAST
+        if (length > PORTION_BYTES
                 && content instanceof PeerMessage.Updates updates
                 && updates.frames().size() > 1) {
             offerInPortions(message.envelope(), updates);
@@ -265,7 +256,7 @@ public final class Mailbox {
         for (var to = 1; to <= frames.size(); to++) {
             length += frames.get(to - 1).bytes().length() + FRAME_OVERHEAD;
             var isLast = to == frames.size();
-            if (isLast || length >= MessageQuota.LEAST) {
+            if (isLast || length >= PORTION_BYTES) {
                 var portion =
                         new PeerMessage.Updates(
                                 updates.origin(),
@@ -298,12 +289,7 @@ public final class Mailbox {
                 dropped++;
             } else {
                 hasUrgentBehind |= bytes > BACKLOG_BYTES && !isBulk(message);
-                messages++;
-                lasting += canWait || isBrief(message) ? 0 : 1;
-                bytes += length;
-                held.put(from, mine + length);
-                patient += canWait ? 1 : 0;
-                mails.add(new Mail.Message(message, length, System.nanoTime(), canWait));
+                add(new Mail.Message(message, length, System.nanoTime(), canWait));
             }
         } finally {
             lock.unlock();
@@ -313,16 +299,25 @@ public final class Mailbox {
     void put(int incarnation, Input input) {
         lock.lock();
         try {
-            add(new Mail.Event(incarnation, input));
+            add(new Mail.Event(incarnation, input)); lock.wake();
         } finally {
             lock.unlock();
         }
     }
 
     private void add(Mail mail) {
-        mails.add(mail);
-        lock.wake();
-    }
+if (mail.isOfClient()) { line.add(mail); } else { mails.add(mail); count(mail, 1); } }
+
+private void count(Mail mail, int sign) {
+if (mail instanceof Mail.Message(var input, var length, _, var canWait)) {
+messages += sign;
+patient += canWait ? sign : 0;
+lasting += canWait || isBrief(input) ? 0 : sign;
+bytes += (long) sign * length;
+var from = input.envelope().from();
+if (held.merge(from, (long) sign * length, Long::sum) == 0) { held.remove(from); }
+} else if (!mail.isOfPeer()) { passing += sign; }
+}
 
     /// Wakes the consumer, or makes its next `take` return at once, even if the mailbox is empty.
     public void nudge() {
@@ -350,10 +345,10 @@ public final class Mailbox {
     ///
     /// Under load one sync of the log is for all that is taken, so many brief requests are.
     ///
-    /// Requests pass the messages beyond `mostBytes`: clients must not wait until this replica has
-    /// caught up. They do so every second time only, so that peers have turns of their own.
-    ///
-    /// @param most how many at most, of brief requests eight times as many
+    /// Messages and events come first. Requests and the node's events pass the messages that are
+/// left: clients must not wait until this replica has caught up.
+///
+/// @param most the maximum of messages, and that for [RequestLine#take]
     /// @param mostBytes how many bytes of messages at most, unless one is larger
     List<Mail> take(int most, long mostBytes) {
         lock.lock();
@@ -362,52 +357,9 @@ public final class Mailbox {
                 hasUrgentBehind = false;
                 moveUrgentAhead();
             }
-            var taken = new ArrayList<Mail>(Math.min(most, mails.size()));
-            var passed = new ArrayList<Mail>(0);
-            var takenBytes = 0L;
-            var requestsBefore = requests;
-            var left = (long) most * BRIEF_FOR_ONE;
-            while (left > 0 && !mails.isEmpty()) {
-                if (mails.getFirst()
-                        instanceof Mail.Message(var input, var length, _, var canWait)) {
-                    if (!passed.isEmpty() || takenBytes > 0 && takenBytes + length > mostBytes) {
-                        if (overtook || mailed == 0) {
-                            break;
-                        }
-                        passed.add(mails.removeFirst());
-                        continue;
-                    }
-                    takenBytes += length;
-                    messages--;
-                    patient -= canWait ? 1 : 0;
-                    lasting -= canWait || isBrief(input) ? 0 : 1;
-                    bytes -= length;
-                    held.computeIfPresent(
-                            input.envelope().from(),
-                            (_, mine) -> mine > length ? Long.valueOf(mine - length) : null);
-                    left -= BRIEF_FOR_ONE;
-                } else if (mails.getFirst() instanceof Mail.Request(_, var count, var isBrief)) {
-                    requests -= count;
-                    mailed--;
-                    lasting -= isBrief ? 0 : 1;
-                    left -= isBrief ? count : BRIEF_FOR_ONE;
-                } else if (!passed.isEmpty() && isAboutConnection(mails.getFirst())) {
-                    passed.add(mails.removeFirst());
-                    continue;
-                } else {
-                    left -= BRIEF_FOR_ONE;
-                }
-                taken.add(mails.removeFirst());
-            }
-            leftToLoop = requestsBefore - requests > FEW ? AFTER_MANY : Math.max(0, leftToLoop - 1);
-            overtook = !passed.isEmpty();
-            while (!passed.isEmpty()) {
-                mails.addFirst(passed.removeLast());
-            }
-            if (taken.size() > MANY) {
-                mails = new ArrayDeque<>(mails);
-            }
-            if (!mails.isEmpty()) {
+            var taken = takeMessages(most, mostBytes);
+leftToLoop = line.take(most, taken) > FEW ? AFTER_MANY : Math.max(0, leftToLoop - 1);
+if (!mails.isEmpty() || !line.isEmpty()) {
                 lock.wake();
             }
             return taken;
@@ -416,7 +368,37 @@ public final class Mailbox {
         }
     }
 
-    private static boolean isBulk(Input.Received message) {
+    private List<Mail> takeMessages(int most, long mostBytes) {
+var taken = new ArrayList<Mail>();
+var passed = new ArrayList<Mail>(0);
+var takenBytes = 0L;
+while (!mails.isEmpty() && (passed.isEmpty() || passing > 0)) {
+var mail = mails.removeFirst();
+var length = mail instanceof Mail.Message message ? message.bytes() : 0;
+var fits = taken.size() < most && (takenBytes == 0 || takenBytes + length <= mostBytes);
+if (passed.isEmpty() && fits || !mail.isOfPeer()) {
+takenBytes += length; count(mail, -1); taken.add(mail);
+} else { passed.add(mail); }
+}
+while (!passed.isEmpty()) { mails.addFirst(passed.removeLast()); }
+return taken;
+}
+
+/// Returns the mail for which a turn had no time. The loop's thread continues with it.
+///
+/// @param handled the other mail of that turn
+void putBack(List<Mail> left, List<Mail> handled) {
+lock.lock();
+try {
+for (var mail : left.reversed()) {
+if (mail.isOfClient()) { line.putBack(mail); } else { mails.addFirst(mail); count(mail, 1); } }
+line.noteServed(handled);
+leftToLoop = AFTER_MANY;
+lock.wake();
+} finally { lock.unlock(); }
+}
+
+private static boolean isBulk(Input.Received message) {
         return Priority.of(message.envelope().message()) == Priority.BULK;
     }
 
@@ -441,17 +423,13 @@ public final class Mailbox {
         mails = ahead;
     }
 
-    /// Such an event keeps its place among the messages.
-    private static boolean isAboutConnection(Mail mail) {
-        return mail instanceof Mail.Event(_, var input)
-                && (input instanceof Input.Connected || input instanceof Input.Disconnected);
-    }
+    
 
     /// Takes everything if [#hasOnlyFewAndBrief] still holds, else nothing.
     List<Mail> takeFewAndBrief() {
         lock.lock();
         try {
-            return hasOnlyFewAndBrief() ? take(mails.size(), FEW_BYTES) : List.of();
+            return hasOnlyFewAndBrief() ? take(Integer.MAX_VALUE, FEW_BYTES) : List.of();
         } finally {
             lock.unlock();
         }
@@ -461,16 +439,9 @@ public final class Mailbox {
     List<Mail> drain() {
         lock.lock();
         try {
-            var all = List.copyOf(mails);
-            mails.clear();
-            held.clear();
-            requests = 0;
-            mailed = 0;
-            lasting = 0;
-            messages = 0;
-            patient = 0;
-            bytes = 0;
-            return all;
+            var all = takeMessages(Integer.MAX_VALUE, Long.MAX_VALUE);
+var _ = line.take(Integer.MAX_VALUE, all);
+return all;
         } finally {
             lock.unlock();
         }
@@ -503,7 +474,7 @@ public final class Mailbox {
     public int requests() {
         lock.lock();
         try {
-            return requests;
+            return line.requests();
         } finally {
             lock.unlock();
         }

@@ -8,7 +8,10 @@ import java.util.function.Consumer;
 /// never equal.
 public final class PendingCall implements CallId {
 
-    private final Consumer<Response> answer;
+    private Consumer<Response> answer;
+
+/// See [ClientCallback].
+final Object client;
 
     /// Its neighbours in the list of waiting requests that [ClientGateway] keeps; itself if it is
     /// not in the list.
@@ -40,12 +43,24 @@ public final class PendingCall implements CallId {
     /// @param blocks whether it may wait until another client writes something
     public PendingCall(Consumer<Response> answer, long bytes, long began, boolean blocks) {
         this.answer = answer;
+client = answer instanceof ClientCallback named ? named.client() : Thread.currentThread();
         this.blocks = blocks;
         this.bytes = bytes;
         this.began = began;
     }
 
-    public long bytes() {
+    /// Makes this the call for the first `done` updates of its batch.
+///
+/// @return the call for the `left` other ones, which takes over the memory
+PendingCall divide(int done, int left) {
+var joined = new DividedBatch(answer, done, left);
+var rest = new PendingCall(new ClientCallback(client, joined::answerRest), bytes, began);
+answer = joined::answerFirst;
+bytes = 0;
+return rest;
+}
+
+public long bytes() {
         return bytes;
     }
 

@@ -30,7 +30,7 @@ import java.util.TreeMap;
 /// mailbox ─► step ─► append, sync ─► step(persisted) ─► publish, reply, send
 /// ```
 ///
-/// Each turn takes what has come, at most as much as the log has room for, and writes and syncs it
+/// Each turn takes what has come, at most as much as the log has room for and [TurnLimit] admits, and writes and syncs it
 /// once: under load, many requests share one sync. Other threads read the log ([TransferReader]),
 /// write snapshots ([Archive]), make room and sync by the second ([LogWriter]), and report back
 /// through the mailbox.
@@ -39,6 +39,7 @@ import java.util.TreeMap;
 final class Turns {
 
     private static final int MOST_INPUTS = 512;
+private static final long MOST_MESSAGE_BYTES = 4 << 20;
 
     /// Time for which a replica that starts with data waits for the other members if it hears none.
     /// They need as long to notice that an earlier process of this node is silent.
@@ -57,7 +58,7 @@ final class Turns {
     final PeerCapacities capacities;
     private final PeerSender sender;
     private final MemoryReporter memory;
-    private final MessageQuota quota = new MessageQuota();
+    
     private final LongTurns longTurns = new LongTurns(LOG::warn);
 
     /// How far the cluster's time is ahead of this machine's clock.
@@ -72,6 +73,9 @@ final class Turns {
 
     /// The latest pause of [#pacing] that the replica has been told.
     private long toldPause;
+
+/// The peers whose messages waited in a backlog after the latest turn.
+private List<String> backlogged = List.of();
 
     /// The updates that have failed in this process, by origin. The next start tries them again.
     private final Map<ReplicaId, Input.Hold> holds = new TreeMap<>();
@@ -142,7 +146,7 @@ final class Turns {
             throw new IOException("a part of the node failed", node.failure().get());
         }
         var room = node.writer.room();
-        turn(room, node.mailbox.take(MOST_INPUTS, Math.min(room / 4, quota.bytes())));
+        turn(room, node.mailbox.take(MOST_INPUTS, Math.min(room / 4, MOST_MESSAGE_BYTES)));
         if (merging.isPresent()) { // only here no caller holds any of the data
             statusReader.membersChanged(node.incarnation().replica().status());
             beginRecovered(List.of(merging.get().run()));
@@ -176,26 +180,13 @@ final class Turns {
             toldExpelled = !toldExpelled;
             inputs.add(new Input.Expelled(toldExpelled));
         }
-        for (var peer : node.mailbox.backlogged()) {
+        for (var peer : backlogged) {
             inputs.add(new Input.Arriving(peer)); // or its updates would be pulled from others
         }
-        for (var mail : mails) {
-            switch (mail) {
-                case Mailbox.Mail.Request(var request, _, _) -> inputs.add(admit(request));
-                case Mailbox.Mail.Message message -> {
-                    if (!node.strong.receive(message.input().envelope())) {
-                        inputs.add(message.now());
-                    }
-                }
-                case Mailbox.Mail.Event(var number, var input) -> {
-                    // the request that is given up may have reached a later incarnation
-                    if (number == node.incarnation().number() || input instanceof Input.GiveUp) {
-                        inputs.add(input);
-                    }
-                }
-            }
-        }
-        node.strong.tick();
+        var offset = inputs.size();
+var offered = addInputs(mails, inputs);
+var limit = new TurnLimit(offered, offset, node.writer.syncNanos(), System::nanoTime);
+node.strong.tick();
         if (inputs.size() == usual && !mails.isEmpty() && !node.strong.isUrgent()) {
             return; // the mail was only for the group
         }
@@ -205,9 +196,13 @@ final class Turns {
         if (node.archive.due(node.incarnation(), node.writer.appendedBytes(), now)) {
             inputs.add(new Input.Capture());
         }
-        var actions = step(inputs);
+        var actions = step(inputs, limit);
         var stepped = System.nanoTime();
-        quota.stepped(mails, stepped - began);
+        if (!limit.left.isEmpty()) {
+node.gateway.withdraw(limit.withdrawn());
+node.mailbox.putBack(limit.left, limit.handled);
+}
+backlogged = node.mailbox.backlogged();
         perform(actions);
         node.gateway.endTurn();
         var finished = System.nanoTime();
@@ -215,7 +210,7 @@ final class Turns {
             pacing.hurry(finished);
         }
         memory.afterTurn(finished);
-        pacing.count(began, finished, mails);
+        pacing.count(began, finished, limit.handled);
         longTurns.count(began, stepped, finished, actions);
         if (renewing.isPresent()) {
             renew();
@@ -224,17 +219,32 @@ final class Turns {
         }
     }
 
-    private List<Action> step(List<Input> inputs) {
+    /// Adds the inputs for the replica, and returns the mail of each.
+private List<Mailbox.Mail> addInputs(List<Mailbox.Mail> mails, List<Input> inputs) throws IOException {
+var offered = new ArrayList<Mailbox.Mail>(mails.size());
+for (var mail : mails) {
+var input = switch (mail) {
+case Mailbox.Mail.Request request -> admit(request.input());
+case Mailbox.Mail.Message message -> node.strong.receive(message.input().envelope()) ? null : message.now();
+// A request that is given up may have reached a later incarnation.
+case Mailbox.Mail.Event(var number, var event) -> number == node.incarnation().number() || mail.isOfClient() ? event : null;
+};
+if (input != null) { inputs.add(input); offered.add(mail); }
+}
+return offered;
+}
+
+private List<Action> step(List<Input> inputs) { return step(inputs, StepLimit.NONE); }
+
+private List<Action> step(List<Input> inputs, StepLimit limit) {
         node.recorder.record(inputs);
-        var actions = node.incarnation().replica().step(inputs);
+        var actions = node.incarnation().replica().step(inputs, limit);
         correction = node.incarnation().replica().correction();
         return actions;
     }
 
     private Input admit(Input.Request request) {
-        if (request.id() instanceof PendingCall call) {
-            node.gateway.add(call);
-        }
+        node.gateway.add((PendingCall) request.id());
         return request;
     }
 
@@ -472,7 +482,7 @@ final class Turns {
         handOver();
         perform(step(List.of(new Input.Pace(Duration.ZERO))));
         drain(began.plus(node.options.drainTimeout()));
-        // A turn answers all that it takes; the remaining requests wait for their clocks.
+        // The remaining requests wait for their clocks.
         node.disconnect();
         node.archive.await(Duration.between(node.clock.now(), until));
         if (node.storage.folder().isPresent() && node.archive.lacks(node.writer.appendedBytes())) {

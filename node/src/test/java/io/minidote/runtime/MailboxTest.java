@@ -153,7 +153,7 @@ class MailboxTest {
 
     /// Updates at a node that had just started waited for eleven seconds, while it caught up.
     @Test
-    void requestsPassABacklogOfMessagesInEverySecondTurn() {
+    void requestsPassABacklogOfMessages() {
         for (var name : List.of("a", "b", "c", "d")) {
             mailbox.offer(from(name), KIB);
         }
@@ -164,8 +164,8 @@ class MailboxTest {
         assertThat(turn()).containsExactly("a", "Notify", "request");
 
         mailbox.offer(update(true));
-        assertThat(turn()).containsExactly("b");
-        assertThat(turn()).containsExactly("c", "request");
+        assertThat(turn()).containsExactly("b", "request");
+        assertThat(turn()).containsExactly("c");
         assertThat(turn()).containsExactly("d", "Disconnected", "e");
         assertThat(mailbox.bytes()).isZero();
     }

@@ -94,6 +94,8 @@ public final class Writer {
     /// How many updates of clients were refused for want of memory.
     private long outOfMemory;
 
+private StepLimit stepLimit = StepLimit.NONE;
+
     /// The objects that the running commit requires to be unchanged.
     private List<Key<?, ?, ?>> unchanged = List.of();
 
@@ -191,7 +193,9 @@ public final class Writer {
         serveBlocked();
     }
 
-    public void update(Input.Updates updates) {
+    public void limitBatches(StepLimit limit) { stepLimit = limit; }
+
+public void update(Input.Updates updates) {
         var results = new Object[updates.batch().size()];
         if (roomQueue.has(Stage.ADMITTED) || !run(updates, results)) {
             roomQueue.addBatch(Stage.ADMITTED, () -> run(updates, results));
@@ -203,18 +207,24 @@ public final class Writer {
         var batch = updates.batch();
         var list = Arrays.asList(results);
         for (var i = Math.max(0, list.indexOf(null)); i < results.length; i++) {
-            if (mustAppendFirst()) {
-                batch.pause();
+            var lacksRoom = mustAppendFirst();
+if (i > 0 && stepLimit.cuts(updates, i, lacksRoom)) {
+batch.pause();
+answer(updates, Arrays.copyOf(results, i));
+return true; }
+if (lacksRoom) { batch.pause();
                 return false;
             }
             var item = new BatchItem(list, i);
             execute(item, null, batch.intent(i)).ifPresent(what -> item.done(what.otherwise()));
             serveBlocked();
         }
-        context.copies.endBatch(updates.id());
+        answer(updates, results); return true; }
+
+private void answer(Input.Updates updates, Object[] results) {
+context.copies.endBatch(updates.id());
         // The response takes the list of `List.of` as it is, and would copy any other twice.
         shared.answer(updates.id(), clock -> new Response.UpdatedEach(clock, List.of(results)));
-        return true;
     }
 
     /// Whether the log may have room for one more request only after it has written the listed

@@ -12,7 +12,7 @@ import io.minidote.replica.Watcher;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
-import io.netty.channel.EventLoop;
+import io.netty.channel.Channel;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -33,7 +33,11 @@ public final class PatientClient {
     /// The interval at which the first request in the line is tried again.
     private static final long EVERY_MICROS = 1_000;
 
-    private interface Question {
+    /// The unanswered requests that a connection may have while the queue is crowded. A batch counts
+/// once.
+private static final int SHARE = 2;
+
+private interface Question {
         void ask(Consumer<Response> answer);
     }
 
@@ -60,19 +64,20 @@ public final class PatientClient {
 
     private final ReplicaAccess replica;
     private final WaitingLine line;
-    private final EventLoop loop;
+    private final Channel channel;
     private final Runnable goOn;
     private final Deque<Unsent> unsent = new ArrayDeque<>();
-    private boolean left;
+    private final AtomicInteger unanswered = new AtomicInteger();
+private boolean left;
 
     /// Whether a retry is scheduled.
     private boolean retries;
 
     /// @param goOn continues the connection after a retry
-    public PatientClient(ReplicaAccess replica, WaitingLine line, EventLoop loop, Runnable goOn) {
+    public PatientClient(ReplicaAccess replica, WaitingLine line, Channel channel, Runnable goOn) {
         this.replica = replica;
         this.line = line;
-        this.loop = loop;
+        this.channel = channel;
         this.goOn = goOn;
     }
 
@@ -92,14 +97,14 @@ public final class PatientClient {
         var next = new Unsent(question, answer);
         if (!unsent.isEmpty()) {
             unsent.add(next);
-        } else if (!line.admits(this) || !isTaken(next)) {
+        } else if (!maySend() || !isTaken(next)) {
             unsent.add(next);
             joinLine();
         }
     }
 
     private void send() {
-        while (!unsent.isEmpty() && line.admits(this)) {
+        while (!unsent.isEmpty() && maySend()) {
             if (!isTaken(unsent.getFirst())) {
                 break;
             }
@@ -110,7 +115,13 @@ public final class PatientClient {
         }
     }
 
-    private void joinLine() {
+    private boolean maySend() { return line.admits(this) && !hasItsShare(); }
+
+private boolean hasItsShare() { return unanswered.get() >= SHARE && replica.isCrowded(); }
+
+private void joinLine() {
+if (hasItsShare()) { // in the line it would stop all other connections
+line.leave(this); retryLater(); return; }
         line.join(this);
         if (line.isFirst(this)) {
             retryLater();
@@ -118,24 +129,22 @@ public final class PatientClient {
     }
 
     /// A full queue refuses on this thread, before the call returns.
-    private static boolean isTaken(Unsent next) {
-        var refused = new boolean[1];
-        next.question()
-                .ask(response -> {
-                    if (response instanceof Response.Busy busy && busy.isQueueFull()) {
-                        refused[0] = true;
-                    } else {
-                        next.answer().accept(response);
-                    }
-                });
-        return !refused[0];
+    private boolean isTaken(Unsent next) {
+var refused = new boolean[1];
+Consumer<Response> answer = response -> {
+unanswered.decrementAndGet();
+if (response instanceof Response.Busy busy && busy.isQueueFull()) { refused[0] = true; } else { next.answer().accept(response); }
+};
+unanswered.incrementAndGet();
+next.question().ask(new ClientCallback(channel, answer));
+return !refused[0];
     }
 
     private void retryLater() {
         if (!retries) {
             retries = true;
             var _ =
-                    loop.schedule(
+                    channel.eventLoop().schedule(
                             () -> {
                                 retries = false;
                                 tryAgain();
@@ -148,7 +157,7 @@ public final class PatientClient {
     /// This connection is now the first in the line. From any thread.
     void retry() {
         try {
-            loop.execute(this::tryAgain);
+            channel.eventLoop().execute(this::tryAgain);
         } catch (RejectedExecutionException closed) {
             LOG.debug("the door has closed before a retry");
         }

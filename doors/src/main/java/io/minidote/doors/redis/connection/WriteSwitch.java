@@ -46,15 +46,13 @@ public final class WriteSwitch {
         replica.update(
                 VectorClock.EMPTY,
                 Instant.now().plus(AGAIN.multipliedBy(ATTEMPTS)),
-                MoveStep.readOnly(isOff),
-                response -> {
+                MoveStep.readOnly(isOff), new ClientCallback(connection.channel(), response -> {
                     if (isOff && response instanceof Response.Updated) {
                         connection.thread().execute(() -> awaitWrites(connection, reply));
                     } else {
                         reply.accept(Errors.of(response));
                     }
-                });
-        replica.flush();
+                })); replica.flush();
     }
 
     /// The writer takes no further write, but the group of strong keys may still have some.
