@@ -67,13 +67,8 @@ public class ByteWriter {
         limit = bytes;
     }
 
-    /// From now on the written bytes go to a digest when the buffer is full, and at [#drain]. So a
-    /// large value is hashed without a copy.
-    public void drainTo(MessageDigest digest) {
-        drainInto(digest::update);
-    }
-
-    /// The same for any consumer. It must not keep the buffers.
+    /// From now on the written bytes go to a consumer when the buffer is full, and at [#drain]. So a
+    /// large value is passed on without a copy. The consumer must not keep the buffers.
     public void drainInto(Consumer<ByteBuffer> consumer) {
         drain = consumer;
     }
@@ -83,7 +78,7 @@ public class ByteWriter {
         return drained + length();
     }
 
-    /// Moves the written bytes to the digest or consumer, if there is one.
+    /// Moves the written bytes to the consumer, if there is one.
     public void drain() {
         if (drain != null) {
             moveTo(drain);

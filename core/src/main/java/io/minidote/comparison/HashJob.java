@@ -38,7 +38,7 @@ public final class HashJob {
     private final Iterable<KeyName> changed;
     private final Optional<Set<KeyName>> only;
     private final Predicate<KeyName> isTransient;
-    private final Digest.Hasher hasher;
+    private final boolean isUrgent;
 
     private final Set<KeyName> skipped = new LinkedHashSet<>();
     private final long[] subranges = new long[Range.SUBRANGES];
@@ -56,18 +56,30 @@ public final class HashJob {
             View view,
             Iterable<KeyName> changed,
             Optional<Set<KeyName>> only,
-            Predicate<KeyName> isTransient) {
+            Predicate<KeyName> isTransient, boolean isUrgent) {
         this.coordinator = coordinator;
         this.ask = ask;
         this.view = view;
         this.changed = changed;
         this.only = only;
         this.isTransient = isTransient;
-        // Members drop metadata at different times. All of it that they could drop is left out.
-        hasher = new Digest.Hasher(ask.high(), ask.high());
-    }
+        this.isUrgent = isUrgent; }
 
-    public Result run() {
+/// Whether its comparison makes no pauses: an operator waits for it, or it has found a difference.
+public boolean isUrgent() { return isUrgent; }
+
+/// The probable weight of its keys.
+public long weight() { return only.isPresent() ? 0 : view.objects().weight() >> (Range.ALL.bits() - ask.range().bits()); }
+
+/// The number of members that sort before one.
+public int position(ReplicaId member) { return view.membership().remaining().headSet(member).size(); }
+
+public Result run() { return run(() -> {}); }
+
+/// @param betweenSteps may let the thread rest, also inside a large value
+public Result run(Runnable betweenSteps) {
+// Members drop metadata at different times. All of it that they could drop is left out.
+var hasher = new Digest.Hasher(ask.high(), ask.high(), betweenSteps);
         for (var name : changed) {
             if (isAsked(name) && (only.isEmpty() || only.get().contains(name))) {
                 skipped.add(name);
@@ -76,9 +88,9 @@ public final class HashJob {
         if (only.isPresent()) {
             only.get()
                     .forEach(name ->
-                            walk(name.bucket(), new Range(place(name), 0), name.key()::equals));
+                            walk(hasher, name.bucket(), new Range(place(name), 0), name.key()::equals));
         } else {
-            view.objects().buckets().forEach(bucket -> walk(bucket, ask.range(), _ -> true));
+            view.objects().buckets().forEach(bucket -> walk(hasher, bucket, ask.range(), _ -> true));
         }
         Answer answer =
                 ask.namesKeys()
@@ -99,7 +111,7 @@ public final class HashJob {
         return ask.range().contains(place(name)) && !isTransient.test(name);
     }
 
-    private void walk(Bytes bucket, Range range, Predicate<Bytes> wanted) {
+    private void walk(Digest.Hasher hasher, Bytes bucket, Range range, Predicate<Bytes> wanted) {
         var content = view.objects().keys(bucket);
         var next = range.from();
         do {

@@ -41,7 +41,11 @@ public final class Respondent {
     /// belong to another run of the coordinator.
     private static final int OVERTAKEN = 1_000;
 
-    private static final class Holding {
+    /// A comparison in the background pauses for at least 4 s between two slices. So a slice that
+/// follows within this time is urgent; the messages don't say that.
+private static final Duration WITHOUT_PAUSE = Duration.ofSeconds(1);
+
+private static final class Holding {
         final Hold hold;
         final Optional<Set<KeyName>> only;
         Instant asked;
@@ -71,6 +75,11 @@ public final class Respondent {
     private final Predicate<KeyName> isTransient;
     private final Duration patience;
     private final Map<ReplicaId, Holding> holdings = new TreeMap<>();
+
+/// The time up to which the next slice is urgent.
+private Instant urgentUntil = Instant.MIN;
+
+private boolean isUrgent;
 
     /// @param isTransient accepts the keys that change without an effect
     /// @param patience the time without a request after which a view is dropped
@@ -113,7 +122,8 @@ public final class Respondent {
         if (hold.onlySkipped() && only.isEmpty()) {
             host.send(coordinator, new Unable(hold.round()));
         } else {
-            holdings.put(coordinator, new Holding(hold, only, now));
+            isUrgent = hold.onlySkipped() ? isUrgent : hold.range().from() > 0 && now.isBefore(urgentUntil);
+holdings.put(coordinator, new Holding(hold, only, now));
         }
     }
 
@@ -145,9 +155,9 @@ public final class Respondent {
         }
     }
 
-    public void end(ReplicaId coordinator, long round) {
+    public void end(ReplicaId coordinator, long round, Instant now) {
         if (find(coordinator, round) != null) {
-            holdings.remove(coordinator);
+            holdings.remove(coordinator); urgentUntil = now.plus(WITHOUT_PAUSE);
         }
     }
 
@@ -198,7 +208,8 @@ public final class Respondent {
                 && view.clock().covers(ask.low())
                 && ask.high().covers(view.clock())) {
             holding.running = ask;
-            host.run(new HashJob(coordinator, ask, view, changed.get(), holding.only, isTransient));
+            var differs = !ask.range().equals(holding.hold.range());
+host.run(new HashJob(coordinator, ask, view, changed.get(), holding.only, isTransient, isUrgent || differs));
         } else {
             host.send(coordinator, new Unable(ask.round()));
         }

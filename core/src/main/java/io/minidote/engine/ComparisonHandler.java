@@ -129,7 +129,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
                 participant.hold(from, hold, now);
             }
             case ComparisonMessage.Ask ask -> participant.ask(from, ask, now);
-            case ComparisonMessage.End(var ended) -> participant.end(from, ended);
+            case ComparisonMessage.End(var ended) -> participant.end(from, ended, now);
             case ComparisonMessage.Answer answer -> {
                 if (running != null) {
                     running.answered(from, answer, now);

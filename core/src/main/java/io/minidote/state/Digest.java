@@ -28,7 +28,7 @@ public final class Digest {
     public static SortedMap<Bytes, String> of(View view, VectorClock stable) {
         var digests = new TreeMap<Bytes, String>();
         for (var bucket : view.objects().buckets()) {
-            var sum = new Hasher(view.clock(), stable);
+            var sum = new Hasher(view.clock(), stable, () -> {});
             for (var object : view.objects().entries(bucket)) {
                 sum.add(object);
             }
@@ -53,11 +53,12 @@ public final class Digest {
         private final VectorClock stable;
         private final Set<ReplicaId> origins;
 
-        public Hasher(VectorClock clock, VectorClock stable) {
+        /// @param betweenSteps runs after each object, and after about each KiB of a large one
+public Hasher(VectorClock clock, VectorClock stable, Runnable betweenSteps) {
             this.clock = clock;
             this.stable = stable;
             origins = new TreeSet<>(clock.replicas());
-            out.drainTo(sha);
+            out.drainInto(bytes -> { sha.update(bytes); betweenSteps.run(); });
         }
 
         /// The checksum of one key; 0 if it has only such metadata.

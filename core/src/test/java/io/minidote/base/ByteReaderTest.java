@@ -29,7 +29,7 @@ class ByteReaderTest {
         var sha = MessageDigest.getInstance("SHA-256");
         var whole = new ByteWriter();
         var drained = new ByteWriter();
-        drained.drainTo(sha);
+        drained.drainInto(sha::update);
         for (var out : List.of(whole, drained)) {
             for (var i = 0; i < 1_000; i++) {
                 out.writeVarint(31L * i * i);

@@ -17,13 +17,19 @@ final class TransferReader {
     private final Mailbox mailbox;
     private final BiConsumer<Incarnation, Throwable> failed;
     private final ExecutorService reading;
+private final ExecutorService hashing;
+private final RuntimeOptions options;
+
+/// The number of hash jobs so far.
+private final AtomicLong jobs = new AtomicLong();
 
     /// @param failed receives errors that stop the node, with the incarnation in which they
     ///   occurred
     TransferReader(
             RuntimeOptions options, Mailbox mailbox, BiConsumer<Incarnation, Throwable> failed) {
         this.mailbox = mailbox;
-        this.failed = failed;
+        this.failed = failed; this.options = options;
+hashing = Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().name(options.thread("hash")).factory());
         reading =
                 Executors.newFixedThreadPool(
                         READERS,
@@ -31,21 +37,22 @@ final class TransferReader {
     }
 
     void fetch(Incarnation incarnation, AntiEntropy.Fetch fetch) {
-        read(
-                incarnation,
-                () ->
-                        new Input.Fetched(
+        read(reading, incarnation, () -> new Input.Fetched(
                                 fetch,
                                 incarnation.log().read(fetch.origin(), fetch.from(), fetch.bytes()),
                                 incarnation.log().wholeFrom(fetch.origin())));
     }
 
-    void hash(Incarnation incarnation, HashJob job) {
-        read(incarnation, () -> new Input.Hashed(job.run()));
-    }
+    /// The job makes no rests while a later one waits, or while the memory of its view is needed.
+void hash(Incarnation incarnation, ReplicaId self, HashJob job) {
+var number = jobs.incrementAndGet();
+BooleanSupplier mustHurry = () -> job.isUrgent() || jobs.get() != number || hashing.isShutdown() || options.memory().isScarce() || options.memory().isMerging();
+var pace = new HashPace(mustHurry, System::nanoTime, LockSupport::parkNanos);
+read(hashing, incarnation, () -> { pace.begin(job.position(self), job.weight()); return new Input.Hashed(job.run(pace)); });
+}
 
-    private void read(Incarnation incarnation, Callable<Input> work) {
-        reading.execute(() -> {
+private void read(ExecutorService threads, Incarnation incarnation, Callable<Input> work) {
+threads.execute(() -> {
             try {
                 mailbox.put(incarnation.number(), work.call());
             } catch (Throwable broken) { // the node must hear of anything
@@ -56,6 +63,6 @@ final class TransferReader {
 
     /// Accepts no more requests. A read in progress is not interrupted.
     void close() {
-        reading.shutdown();
+        reading.shutdown(); hashing.shutdown();
     }
 }

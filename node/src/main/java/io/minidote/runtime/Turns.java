@@ -333,7 +333,7 @@ private List<Action> step(List<Input> inputs, StepLimit limit) {
                     announcements.forEach(node.gateway::announce);
             case Action.Notify(var notices) -> notices.forEach(node.gateway::noticed);
             case Action.Fetch(var fetch) -> node.reader.fetch(node.incarnation(), fetch);
-            case Action.Hash(var job) -> node.reader.hash(node.incarnation(), job);
+            case Action.Hash(var job) -> node.reader.hash(node.incarnation(), node.storage.replica(), job);
             case Action.OfTransfer work -> node.transfers.perform(work);
             case Action.KeepState() -> node.archive.keep(node.transfers.keep());
             case Action.KeepLog log -> node.archive.keep(log);
