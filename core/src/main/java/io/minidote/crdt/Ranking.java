@@ -16,7 +16,9 @@ public final class Ranking {
 
     private final ByteTree tree;
 
-    Ranking(ByteTree tree) {
+    private final ByteTree members;
+
+Ranking(ByteTree members, ByteTree tree) { this.members = members;
         this.tree = tree;
     }
 
@@ -29,8 +31,8 @@ public final class Ranking {
         return bits < 0 ? bits ^ Long.MAX_VALUE : bits;
     }
 
-    private static Scored scored(TreeEntry entry) {
-        return new Scored(Double.longBitsToDouble(flip(entry.order())), entry.name());
+    private Scored scored(TreeEntry entry) {
+        return new Scored(Double.longBitsToDouble(flip(entry.order())), RankEntries.member(members, entry));
     }
 
     public int size() {
@@ -77,7 +79,7 @@ public final class Ranking {
     }
 
     Iterator<Scored> iterator() {
-        return tree.iterator(Ranking::scored);
+        return tree.iterator(this::scored);
     }
 
     public void forEach(Consumer<Scored> action) {

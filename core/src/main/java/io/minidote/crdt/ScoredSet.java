@@ -220,7 +220,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     /// Also has removed members whose increases are still needed.
     private final EntryMap<Bytes, MemberScore> members;
 
-    /// The entries of the [Ranking].
+    /// The [RankEntries].
     private final ByteTree ranks;
 
     ScoredSet(EntryMap<Bytes, MemberScore> members, ByteTree ranks) {
@@ -237,7 +237,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     public Ranking ranking() {
-        return new Ranking(ranks);
+        return new Ranking(members.tree(), ranks);
     }
 
     public int size() {
@@ -260,7 +260,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     public OptionalInt rank(Bytes member) {
         var score = members.get(member);
         return score.exists()
-                ? OptionalInt.of(ranks.seek(Ranking.order(score.shown()), member).rank())
+                ? OptionalInt.of(RankEntries.rank(members.tree(), ranks, score.shown(), member))
                 : OptionalInt.empty();
     }
 

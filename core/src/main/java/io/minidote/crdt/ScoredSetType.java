@@ -390,18 +390,8 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     @Override
     public ScoredSet readState(CausalReader in) {
         var reader = new EntryReader<>(MemberScore.FORM, "members", in);
-        var ranks = new TreeLoader(ByteTree.EMPTY, reader.count());
-        var name = new ByteWriter();
-
-        BiConsumer<Bytes, MemberScore> rank =
-                (member, score) -> {
-                    if (score.exists()) {
-                        name.clear();
-                        name.writeBytes(member);
-                        ranks.add(Ranking.order(score.shown()), name);
-                    }
-                };
-        var members = reader.read(ScoredSet.EMPTY.members(), rank);
+        var ranks = new RankEntries.Loader(reader.count());
+var members = reader.read(ScoredSet.EMPTY.members(), ranks::add);
         return members.size() == 0 ? ScoredSet.EMPTY : new ScoredSet(members, ranks.build());
     }
 }
