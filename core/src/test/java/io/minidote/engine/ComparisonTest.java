@@ -123,6 +123,34 @@ class ComparisonTest extends TransferScenario {
     }
 
     @Test
+void theBackgroundHashesAChangingLargeKeyOnceAndInSteps() {
+var elements = IntStream.range(0, 5_000).mapToObj(i -> Bytes.of("element " + i)).toList();
+a.update(new Change<>(SET, new AddWinsSet.Operation.Add(elements)));
+cluster.settle();
+var weight = a.view.objects().weight();
+a.step(new Input.Compare(new ComparisonSettings(Duration.ofSeconds(1), weight / 3, weight / 16, 0)));
+for (var i = 0; i < 100 && status(a).comparison().latest().isEmpty(); i++) {
+a.update(add("more " + i));
+cluster.pass(1_000);
+}
+assertThat(jobs(b)).hasSizeGreaterThanOrEqualTo(4).noneMatch(HashJob::isUrgent);
+assertThat(jobs(b)).filteredOn(ComparisonTest::hasStepsInsideAKey).hasSize(1);
+
+b.wanted.clear();
+verify(a);
+assertThat(jobs(b)).map(HashJob::isUrgent).containsExactly(false, true, true, true);
+}
+
+private static List<HashJob> jobs(Machine machine) {
+return machine.wanted.stream().filter(Action.Hash.class::isInstance).map(action -> ((Action.Hash) action).job()).toList(); }
+
+private static boolean hasStepsInsideAKey(HashJob job) {
+var steps = new AtomicInteger();
+job.run(steps::incrementAndGet);
+return steps.get() > 100; // a slice has about 50 keys
+}
+
+@Test
     void changedMissingAndAdditionalKeysAreNamedWhileClientsWrite() {
         alter(
                 c,
