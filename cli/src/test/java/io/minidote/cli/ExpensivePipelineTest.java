@@ -5,36 +5,46 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.minidote.client.Reply;
+import io.minidote.local.NodePlace;
 import java.io.BufferedReader;
+import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class ExpensivePipelineTest {
-private static final int COMMANDS = 1_200;
+    private static final int COMMANDS = 1_200;
 
-/// It is slow until the other client has written. Then its counts are negative.
-private static final String SCRIPT =
-"local n = redis.call('INCR', 'n') if redis.call('EXISTS', 'other') == 1 then return -n end"
-+ " for i = 1, 2000000 do local a = i % 7 end return n";
+    /// It is slow until the other client has written. Then its counts are negative.
+    private static final String SCRIPT =
+            "local n = redis.call('INCR', 'n') if redis.call('EXISTS', 'other') == 1 then return -n end"
+                    + " for i = 1, 2000000 do local a = i % 7 end return n";
 
-@Test
-void anotherClientPassesAPipelineThatIsLongerThanTheQueue(@TempDir Path folder) throws IOException {
-try (var node = NodeInTest.serving(folder.resolve("data"), Map.of("limit.queue", "1024"));
-var other = node.connect();
-var pipeline = new Socket(NodePlace.HOST, node.port())) {
-pipeline.setSoTimeout(120_000);
-var sha = ((Reply.Text) other.call("SCRIPT", "LOAD", SCRIPT)).text();
-pipeline.getOutputStream().write(("EVALSHA " + sha + " 0\r\n").repeat(COMMANDS).getBytes(US_ASCII));
-await().atMost(Duration.ofMinutes(2)).until(() -> other.call("GET", "n") instanceof Reply.Text);
-other.call("SET", "other", "1");
+    @Test
+    void anotherClientPassesAPipelineThatIsLongerThanTheQueue(@TempDir Path folder)
+            throws IOException {
+        try (var node = NodeInTest.serving(folder.resolve("data"), Map.of("limit.queue", "1024"));
+                var other = node.connect();
+                var pipeline = new Socket(NodePlace.HOST, node.port())) {
+            pipeline.setSoTimeout(120_000);
+            var sha = ((Reply.Text) other.call("SCRIPT", "LOAD", SCRIPT)).text();
+            pipeline.getOutputStream()
+                    .write(("EVALSHA " + sha + " 0\r\n").repeat(COMMANDS).getBytes(US_ASCII));
+            await().atMost(Duration.ofMinutes(2))
+                    .until(() -> other.call("GET", "n") instanceof Reply.Text);
+            other.call("SET", "other", "1");
 
-var replies = new BufferedReader(new InputStreamReader(pipeline.getInputStream(), US_ASCII));
-for (var n = 1; n <= COMMANDS; n++) {
-assertThat(replies.readLine()).isIn(":" + -n, ":" + (n < 250 ? n : -n));
-}
-}
-}
+            var replies =
+                    new BufferedReader(new InputStreamReader(pipeline.getInputStream(), US_ASCII));
+            for (var n = 1; n <= COMMANDS; n++) {
+                assertThat(replies.readLine()).isIn(":" + -n, ":" + (n < 250 ? n : -n));
+            }
+        }
+    }
 }

@@ -5,7 +5,6 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -67,8 +66,8 @@ public class ByteWriter {
         limit = bytes;
     }
 
-    /// From now on the written bytes go to a consumer when the buffer is full, and at [#drain]. So a
-    /// large value is passed on without a copy. The consumer must not keep the buffers.
+    /// From now on the written bytes go to a consumer when the buffer is full, and at [#drain]. So
+    /// a large value is passed on without a copy. The consumer must not keep the buffers.
     public void drainInto(Consumer<ByteBuffer> consumer) {
         drain = consumer;
     }

@@ -56,30 +56,43 @@ public final class HashJob {
             View view,
             Iterable<KeyName> changed,
             Optional<Set<KeyName>> only,
-            Predicate<KeyName> isTransient, boolean isUrgent) {
+            Predicate<KeyName> isTransient,
+            boolean isUrgent) {
         this.coordinator = coordinator;
         this.ask = ask;
         this.view = view;
         this.changed = changed;
         this.only = only;
         this.isTransient = isTransient;
-        this.isUrgent = isUrgent; }
+        this.isUrgent = isUrgent;
+    }
 
-/// Whether its comparison makes no pauses: an operator waits for it, or it has found a difference.
-public boolean isUrgent() { return isUrgent; }
+    /// Whether its comparison makes no pauses: an operator waits for it, or it has found a
+    /// difference.
+    public boolean isUrgent() {
+        return isUrgent;
+    }
 
-/// The probable weight of its keys.
-public long weight() { return only.isPresent() ? 0 : view.objects().weight() >> (Range.ALL.bits() - ask.range().bits()); }
+    /// The probable weight of its keys.
+    public long weight() {
+        return only.isPresent()
+                ? 0
+                : view.objects().weight() >> (Range.ALL.bits() - ask.range().bits());
+    }
 
-/// The number of members that sort before one.
-public int position(ReplicaId member) { return view.membership().remaining().headSet(member).size(); }
+    /// The number of members that sort before one.
+    public int position(ReplicaId member) {
+        return view.membership().remaining().headSet(member).size();
+    }
 
-public Result run() { return run(() -> {}); }
+    public Result run() {
+        return run(() -> {});
+    }
 
-/// @param betweenSteps may let the thread rest, also inside a large value
-public Result run(Runnable betweenSteps) {
-// Members drop metadata at different times. All of it that they could drop is left out.
-var hasher = new Digest.Hasher(ask.high(), ask.high(), betweenSteps);
+    /// @param betweenSteps may let the thread rest, also inside a large value
+    public Result run(Runnable betweenSteps) {
+        // Members drop metadata at different times. All of it that they could drop is left out.
+        var hasher = new Digest.Hasher(ask.high(), ask.high(), betweenSteps);
         for (var name : changed) {
             if (isAsked(name) && (only.isEmpty() || only.get().contains(name))) {
                 skipped.add(name);
@@ -88,9 +101,15 @@ var hasher = new Digest.Hasher(ask.high(), ask.high(), betweenSteps);
         if (only.isPresent()) {
             only.get()
                     .forEach(name ->
-                            walk(hasher, name.bucket(), new Range(place(name), 0), name.key()::equals));
+                            walk(
+                                    hasher,
+                                    name.bucket(),
+                                    new Range(place(name), 0),
+                                    name.key()::equals));
         } else {
-            view.objects().buckets().forEach(bucket -> walk(hasher, bucket, ask.range(), _ -> true));
+            view.objects()
+                    .buckets()
+                    .forEach(bucket -> walk(hasher, bucket, ask.range(), _ -> true));
         }
         Answer answer =
                 ask.namesKeys()

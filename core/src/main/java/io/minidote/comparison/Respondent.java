@@ -42,10 +42,10 @@ public final class Respondent {
     private static final int OVERTAKEN = 1_000;
 
     /// A comparison in the background pauses for at least 4 s between two slices. So a slice that
-/// follows within this time is urgent; the messages don't say that.
-private static final Duration WITHOUT_PAUSE = Duration.ofSeconds(1);
+    /// follows within this time is urgent; the messages don't say that.
+    private static final Duration WITHOUT_PAUSE = Duration.ofSeconds(1);
 
-private static final class Holding {
+    private static final class Holding {
         final Hold hold;
         final Optional<Set<KeyName>> only;
         Instant asked;
@@ -76,10 +76,10 @@ private static final class Holding {
     private final Duration patience;
     private final Map<ReplicaId, Holding> holdings = new TreeMap<>();
 
-/// The time up to which the next slice is urgent.
-private Instant urgentUntil = Instant.MIN;
+    /// The time up to which the next slice is urgent.
+    private Instant urgentUntil = Instant.MIN;
 
-private boolean isUrgent;
+    private boolean isUrgent;
 
     /// @param isTransient accepts the keys that change without an effect
     /// @param patience the time without a request after which a view is dropped
@@ -122,8 +122,11 @@ private boolean isUrgent;
         if (hold.onlySkipped() && only.isEmpty()) {
             host.send(coordinator, new Unable(hold.round()));
         } else {
-            isUrgent = hold.onlySkipped() ? isUrgent : hold.range().from() > 0 && now.isBefore(urgentUntil);
-holdings.put(coordinator, new Holding(hold, only, now));
+            isUrgent =
+                    hold.onlySkipped()
+                            ? isUrgent
+                            : hold.range().from() > 0 && now.isBefore(urgentUntil);
+            holdings.put(coordinator, new Holding(hold, only, now));
         }
     }
 
@@ -157,7 +160,8 @@ holdings.put(coordinator, new Holding(hold, only, now));
 
     public void end(ReplicaId coordinator, long round, Instant now) {
         if (find(coordinator, round) != null) {
-            holdings.remove(coordinator); urgentUntil = now.plus(WITHOUT_PAUSE);
+            holdings.remove(coordinator);
+            urgentUntil = now.plus(WITHOUT_PAUSE);
         }
     }
 
@@ -209,7 +213,15 @@ holdings.put(coordinator, new Holding(hold, only, now));
                 && ask.high().covers(view.clock())) {
             holding.running = ask;
             var differs = !ask.range().equals(holding.hold.range());
-host.run(new HashJob(coordinator, ask, view, changed.get(), holding.only, isTransient, isUrgent || differs));
+            host.run(
+                    new HashJob(
+                            coordinator,
+                            ask,
+                            view,
+                            changed.get(),
+                            holding.only,
+                            isTransient,
+                            isUrgent || differs));
         } else {
             host.send(coordinator, new Unable(ask.round()));
         }

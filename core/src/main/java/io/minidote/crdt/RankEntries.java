@@ -1,5 +1,14 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteTree;
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.base.LongSet;
+import io.minidote.base.PersistentMap;
+import io.minidote.base.TreeEntry;
+import io.minidote.base.TreeLoader;
+import java.nio.ByteBuffer;
+
 /// The entries in the tree of a [Ranking]. A long member is not stored there a second time: its
 /// entry refers to the tree of members.
 ///
@@ -12,82 +21,120 @@ package io.minidote.crdt;
 /// with the same score and prefix are in the order of their whole members, so they are changed by
 /// rank.
 final class RankEntries {
-/// A member of at least this length is long. Numbers, UUIDs and SHA-1 sums are shorter.
-static final int PREFIX = 48;
+    /// A member of at least this length is long. Numbers, UUIDs and SHA-1 sums are shorter.
+    static final int PREFIX = 48;
 
-private RankEntries() {}
+    private RankEntries() {}
 
-static boolean isLong(Bytes member) { return member.length() >= PREFIX; }
+    static boolean isLong(Bytes member) {
+        return member.length() >= PREFIX;
+    }
 
-static Bytes prefix(Bytes member) { return member.slice(0, PREFIX); }
+    static Bytes prefix(Bytes member) {
+        return member.slice(0, PREFIX);
+    }
 
-/// The value of a long member's entry.
-///
-/// @param isFirst whether the member is its own [#first]
-static Bytes reference(Bytes member, boolean isFirst) {
-var rest = isFirst ? Bytes.EMPTY : member.slice(PREFIX, member.length());
-return Bytes.owning(ByteBuffer.allocate(Integer.BYTES + rest.length()).putInt((int) PersistentMap.place(member)).put(rest.asBuffer()).array());
-}
+    /// The value of a long member's entry.
+    ///
+    /// @param isFirst whether the member is its own [#first]
+    static Bytes reference(Bytes member, boolean isFirst) {
+        var rest = isFirst ? Bytes.EMPTY : member.slice(PREFIX, member.length());
+        return Bytes.owning(
+                ByteBuffer.allocate(Integer.BYTES + rest.length())
+                        .putInt((int) PersistentMap.place(member))
+                        .put(rest.asBuffer())
+                        .array());
+    }
 
-/// The first of `members` with the place and the prefix of a long member; else that member.
-static Bytes first(ByteTree members, Bytes member) {
-var place = PersistentMap.place(member);
-var prefix = prefix(member);
-var at = members.seek(place, prefix);
-var found = at.hasEntry() && at.order() == place ? at.name() : member;
-return found.startsWith(prefix) ? found : member;
-}
+    /// The first of `members` with the place and the prefix of a long member; else that member.
+    static Bytes first(ByteTree members, Bytes member) {
+        var place = PersistentMap.place(member);
+        var prefix = prefix(member);
+        var at = members.seek(place, prefix);
+        var found = at.hasEntry() && at.order() == place ? at.name() : member;
+        return found.startsWith(prefix) ? found : member;
+    }
 
-static Bytes member(ByteTree members, TreeEntry entry) {
-var name = entry.name();
-if (!isLong(name)) { return name; }
-var value = entry.value().asBuffer();
-var place = Integer.toUnsignedLong(value.getInt());
-return value.hasRemaining()
-? Bytes.owning(ByteBuffer.allocate(PREFIX + value.remaining()).put(name.asBuffer()).put(value).array())
-: members.seek(place, name).name();
-}
+    static Bytes member(ByteTree members, TreeEntry entry) {
+        var name = entry.name();
+        if (!isLong(name)) {
+            return name;
+        }
+        var value = entry.value().asBuffer();
+        var place = Integer.toUnsignedLong(value.getInt());
+        return value.hasRemaining()
+                ? Bytes.owning(
+                        ByteBuffer.allocate(PREFIX + value.remaining())
+                                .put(name.asBuffer())
+                                .put(value)
+                                .array())
+                : members.seek(place, name).name();
+    }
 
-/// The rank that a member with this score has, or would get.
-static int rank(ByteTree members, ByteTree ranks, double score, Bytes member) {
-var order = Ranking.order(score);
-if (!isLong(member)) { return ranks.seek(order, member).rank(); }
-var prefix = prefix(member);
-var at = ranks.seek(order, prefix);
-if (!at.isFound()) { return at.rank(); }
-var found = at.rank();
-var low = 0;
-for (var high = ranks.size(); low < high; at.moveTo(low + high >>> 1)) {
-var comparison = at.order() == order && at.name().equals(prefix) ? member(members, at).compareTo(member) : at.rank() - found;
-if (comparison == 0) { return at.rank(); } else if (comparison < 0) { low = at.rank() + 1; } else { high = at.rank(); }
-}
-return low;
-}
+    /// The rank that a member with this score has, or would get.
+    static int rank(ByteTree members, ByteTree ranks, double score, Bytes member) {
+        var order = Ranking.order(score);
+        if (!isLong(member)) {
+            return ranks.seek(order, member).rank();
+        }
+        var prefix = prefix(member);
+        var at = ranks.seek(order, prefix);
+        if (!at.isFound()) {
+            return at.rank();
+        }
+        var found = at.rank();
+        var low = 0;
+        for (var high = ranks.size(); low < high; at.moveTo(low + high >>> 1)) {
+            var comparison =
+                    at.order() == order && at.name().equals(prefix)
+                            ? member(members, at).compareTo(member)
+                            : at.rank() - found;
+            if (comparison == 0) {
+                return at.rank();
+            } else if (comparison < 0) {
+                low = at.rank() + 1;
+            } else {
+                high = at.rank();
+            }
+        }
+        return low;
+    }
 
-/// Builds the tree from all entries of the members, in the order of their names.
-static final class Loader {
-private final TreeLoader tree;
-private final ByteWriter body = new ByteWriter();
+    /// Builds the tree from all entries of the members, in the order of their names.
+    static final class Loader {
+        private final TreeLoader tree;
+        private final ByteWriter body = new ByteWriter();
 
-/// The prefix of the latest long member, and the places of the members that share it.
-private Bytes prefix = Bytes.EMPTY;
+        /// The prefix of the latest long member, and the places of the members that share it.
+        private Bytes prefix = Bytes.EMPTY;
 
-private final LongSet places = new LongSet();
+        private final LongSet places = new LongSet();
 
-Loader(int count) { tree = new TreeLoader(ByteTree.EMPTY, count); }
+        Loader(int count) {
+            tree = new TreeLoader(ByteTree.EMPTY, count);
+        }
 
-void add(Bytes member, MemberScore score) {
-body.clear();
-if (isLong(member)) {
-if (prefix.length() == 0 || !member.startsWith(prefix)) { prefix = prefix(member); places.clear(); }
-var place = PersistentMap.place(member);
-body.writeBytes(prefix);
-body.writeRaw(reference(member, !places.contains(place)));
-places.add(place);
-} else { body.writeBytes(member); }
-if (score.exists()) { tree.add(Ranking.order(score.shown()), body); }
-}
+        void add(Bytes member, MemberScore score) {
+            body.clear();
+            if (isLong(member)) {
+                if (prefix.length() == 0 || !member.startsWith(prefix)) {
+                    prefix = prefix(member);
+                    places.clear();
+                }
+                var place = PersistentMap.place(member);
+                body.writeBytes(prefix);
+                body.writeRaw(reference(member, !places.contains(place)));
+                places.add(place);
+            } else {
+                body.writeBytes(member);
+            }
+            if (score.exists()) {
+                tree.add(Ranking.order(score.shown()), body);
+            }
+        }
 
-ByteTree build() { return tree.build(); }
-}
+        ByteTree build() {
+            return tree.build();
+        }
+    }
 }

@@ -18,7 +18,8 @@ public final class Ranking {
 
     private final ByteTree members;
 
-Ranking(ByteTree members, ByteTree tree) { this.members = members;
+    Ranking(ByteTree members, ByteTree tree) {
+        this.members = members;
         this.tree = tree;
     }
 
@@ -32,7 +33,8 @@ Ranking(ByteTree members, ByteTree tree) { this.members = members;
     }
 
     private Scored scored(TreeEntry entry) {
-        return new Scored(Double.longBitsToDouble(flip(entry.order())), RankEntries.member(members, entry));
+        return new Scored(
+                Double.longBitsToDouble(flip(entry.order())), RankEntries.member(members, entry));
     }
 
     public int size() {

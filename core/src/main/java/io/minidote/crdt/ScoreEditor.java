@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.TreeEditor;
 import io.minidote.clock.VectorClock;
@@ -9,7 +10,9 @@ import io.minidote.crdt.ScoredSet.Operation;
 import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryUndo;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -20,11 +23,11 @@ final class ScoreEditor {
     private final EntryMap.Editor<Bytes, MemberScore> members;
     private final TreeEditor ranks;
 
-/// The scores of a member; NaN while it is not in the set.
-private record Move(double from, double to) {}
+    /// The scores of a member; NaN while it is not in the set.
+    private record Move(double from, double to) {}
 
-/// The long members whose [RankEntries] change; null if there are none.
-private @Nullable Map<Bytes, Move> moves;
+    /// The long members whose [RankEntries] change; null if there are none.
+    private @Nullable Map<Bytes, Move> moves;
 
     ScoreEditor(ScoredSet base) {
         this.base = base;
@@ -64,8 +67,12 @@ private @Nullable Map<Bytes, Move> moves;
 
     void put(Bytes member, MemberScore before, MemberScore after) {
         var isMoved = Double.compare(before.shown(), after.shown()) != 0;
-if (!isMoved && after.equals(before)) { return; }
-if (RankEntries.isLong(member)) { moveLong(member, before, after, isMoved); } else if (isMoved) {
+        if (!isMoved && after.equals(before)) {
+            return;
+        }
+        if (RankEntries.isLong(member)) {
+            moveLong(member, before, after, isMoved);
+        } else if (isMoved) {
             if (before.exists()) {
                 ranks.remove(Ranking.order(before.shown()), member);
             }
@@ -73,38 +80,55 @@ if (RankEntries.isLong(member)) { moveLong(member, before, after, isMoved); } el
                 ranks.put(Ranking.order(after.shown()), member, Bytes.EMPTY);
             }
         }
-members.put(member, before, after); }
+        members.put(member, before, after);
+    }
 
-private void moveLong(Bytes member, MemberScore before, MemberScore after, boolean isMoved) {
-if (moves == null) { moves = new LinkedHashMap<>(); }
-if (isMoved) { moves.put(member, new Move(before.shown(), after.shown())); }
-var first = before.exists() ? member : RankEntries.first(base.members().tree(), member);
-if (member.compareTo(first) < 0) { // the entry of that one would now mean this member
-var score = base.members().get(first).shown();
-moves.putIfAbsent(first, new Move(score, score));
-}
-}
+    private void moveLong(Bytes member, MemberScore before, MemberScore after, boolean isMoved) {
+        if (moves == null) {
+            moves = new LinkedHashMap<>();
+        }
+        if (isMoved) {
+            moves.put(member, new Move(before.shown(), after.shown()));
+        }
+        var first = before.exists() ? member : RankEntries.first(base.members().tree(), member);
+        if (member.compareTo(first) < 0) { // the entry of that one would now mean this member
+            var score = base.members().get(first).shown();
+            moves.putIfAbsent(first, new Move(score, score));
+        }
+    }
 
-/// All removals come first, because the removed entries refer to the earlier members.
-private ByteTree buildRanks(ByteTree names) {
-var tree = ranks.build();
-if (moves == null) { return tree; }
-for (var move : moves.entrySet()) {
-var score = move.getValue().from();
-if (!Double.isNaN(score)) {
-var rank = RankEntries.rank(base.members().tree(), tree, score, move.getKey());
-tree = tree.remove(rank, rank + 1);
-} }
-for (var move : moves.entrySet()) {
-var member = move.getKey();
-var score = move.getValue().to();
-if (!Double.isNaN(score)) {
-var rank = RankEntries.rank(names, tree, score, member);
-var reference = RankEntries.reference(member, RankEntries.first(names, member).equals(member));
-tree = tree.replace(rank, rank, Ranking.order(score), RankEntries.prefix(member), reference);
-} }
-return tree;
-}
+    /// All removals come first, because the removed entries refer to the earlier members.
+    private ByteTree buildRanks(ByteTree names) {
+        var tree = ranks.build();
+        if (moves == null) {
+            return tree;
+        }
+        for (var move : moves.entrySet()) {
+            var score = move.getValue().from();
+            if (!Double.isNaN(score)) {
+                var rank = RankEntries.rank(base.members().tree(), tree, score, move.getKey());
+                tree = tree.remove(rank, rank + 1);
+            }
+        }
+        for (var move : moves.entrySet()) {
+            var member = move.getKey();
+            var score = move.getValue().to();
+            if (!Double.isNaN(score)) {
+                var rank = RankEntries.rank(names, tree, score, member);
+                var reference =
+                        RankEntries.reference(
+                                member, RankEntries.first(names, member).equals(member));
+                tree =
+                        tree.replace(
+                                rank,
+                                rank,
+                                Ranking.order(score),
+                                RankEntries.prefix(member),
+                                reference);
+            }
+        }
+        return tree;
+    }
 
     @SuppressWarnings("ReferenceEquality")
     ScoredSet build() {
@@ -112,7 +136,9 @@ return tree;
         if (changed == base.members()) {
             return base;
         }
-        return changed.size() == 0 ? ScoredSet.EMPTY : new ScoredSet(changed, buildRanks(changed.tree()));
+        return changed.size() == 0
+                ? ScoredSet.EMPTY
+                : new ScoredSet(changed, buildRanks(changed.tree()));
     }
 
     /// The members of a [ScoredSet] as [EntryUndo].

@@ -1,10 +1,8 @@
 package io.minidote.crdt;
 
 import io.minidote.base.ByteTree;
-import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
-import io.minidote.base.TreeLoader;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.ScoredSet.Added;
@@ -27,7 +25,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /// The operations and the codec of a [ScoredSet].
@@ -391,7 +388,7 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     public ScoredSet readState(CausalReader in) {
         var reader = new EntryReader<>(MemberScore.FORM, "members", in);
         var ranks = new RankEntries.Loader(reader.count());
-var members = reader.read(ScoredSet.EMPTY.members(), ranks::add);
+        var members = reader.read(ScoredSet.EMPTY.members(), ranks::add);
         return members.size() == 0 ? ScoredSet.EMPTY : new ScoredSet(members, ranks.build());
     }
 }

@@ -23,6 +23,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
+import io.minidote.replica.StepLimit;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.transaction.Transaction;
@@ -207,10 +208,11 @@ public final class Replica {
     ///
     /// @throws UpdateFailed if the update of a peer can't be applied
     public List<Action> step(List<Input> inputs) {
-return step(inputs, StepLimit.NONE); }
+        return step(inputs, StepLimit.NONE);
+    }
 
-/// The same for the inputs that a limit admits.
-public List<Action> step(List<Input> inputs, StepLimit limit) {
+    /// The same for the inputs that a limit admits.
+    public List<Action> step(List<Input> inputs, StepLimit limit) {
         if (!context.hasBegun()) {
             for (var input : inputs) {
                 if (input instanceof Input.Tick tick) {
@@ -233,11 +235,13 @@ public List<Action> step(List<Input> inputs, StepLimit limit) {
             return context.outbox.drain();
         }
         writer.limitBatches(limit);
-for (var i = 0; i < inputs.size(); i++) {
-if (i % TOGETHER == 0) { fetchEach(inputs.subList(i, Math.min(i + TOGETHER, inputs.size()))); }
-take(inputs.get(i), i, limit);
-}
-writer.limitBatches(StepLimit.NONE);
+        for (var i = 0; i < inputs.size(); i++) {
+            if (i % TOGETHER == 0) {
+                fetchEach(inputs.subList(i, Math.min(i + TOGETHER, inputs.size())));
+            }
+            take(inputs.get(i), i, limit);
+        }
+        writer.limitBatches(StepLimit.NONE);
         writer.endShared();
         strongHandler.deliver();
         clientRequests.afterDelivery();
@@ -294,8 +298,10 @@ writer.limitBatches(StepLimit.NONE);
     private void take(Input input, int index, StepLimit limit) {
         var isOfClient = input instanceof Input.Request || input instanceof Input.GiveUp;
         var lacksRoom = isOfClient && !writer.roomQueue.admits(Stage.ARRIVED);
-if (!limit.admits(index, lacksRoom)) { return; }
-if (lacksRoom) {
+        if (!limit.admits(index, lacksRoom)) {
+            return;
+        }
+        if (lacksRoom) {
             writer.roomQueue.add(Stage.ARRIVED, () -> takeNow(input));
         } else {
             takeNow(input);

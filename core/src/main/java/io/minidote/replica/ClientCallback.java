@@ -6,11 +6,15 @@ import java.util.function.Consumer;
 /// and clients are served in turn. With any other callback, the calling thread is the client.
 ///
 /// @param client compared by identity
-public record ClientCallback(Object client, Consumer<Response> answer) implements Consumer<Response> {
+public record ClientCallback(Object client, Consumer<Response> answer)
+        implements Consumer<Response> {
 
     /// Gives `wrapper` the client of the callback that it wraps.
-    public static Consumer<Response> around(Consumer<Response> wrapped, Consumer<Response> wrapper) {
-        return wrapped instanceof ClientCallback named ? new ClientCallback(named.client, wrapper) : wrapper;
+    public static Consumer<Response> around(
+            Consumer<Response> wrapped, Consumer<Response> wrapper) {
+        return wrapped instanceof ClientCallback named
+                ? new ClientCallback(named.client, wrapper)
+                : wrapper;
     }
 
     @Override

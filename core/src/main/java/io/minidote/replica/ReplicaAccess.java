@@ -97,19 +97,24 @@ public interface ReplicaAccess {
         strong(
                 VectorClock.EMPTY,
                 deadline,
-                List.of(Bytes.EMPTY), ClientCallback.around(answer, response -> {
-                    var result =
-                            response instanceof Response.UpdatedEach each
-                                    ? each.results().getFirst()
-                                    : response;
-                    answer.accept(
-                            switch (result) {
-                                case Response.Unknown _ ->
-                                        new Response.NoQuorum("no answer within strong.timeout");
-                                case Response failure -> failure;
-                                default -> new Response.Covered(view());
-                            });
-                })); flush();
+                List.of(Bytes.EMPTY),
+                ClientCallback.around(
+                        answer,
+                        response -> {
+                            var result =
+                                    response instanceof Response.UpdatedEach each
+                                            ? each.results().getFirst()
+                                            : response;
+                            answer.accept(
+                                    switch (result) {
+                                        case Response.Unknown _ ->
+                                                new Response.NoQuorum(
+                                                        "no answer within strong.timeout");
+                                        case Response failure -> failure;
+                                        default -> new Response.Covered(view());
+                                    });
+                        }));
+        flush();
     }
 
     /// Queues an update that may block until an object exists ([Intent.Outcome.Expects]).
@@ -174,10 +179,12 @@ public interface ReplicaAccess {
     Runnable notice(Consumer<KeyChange> listener);
 
     /// Whether the queue of updates is nearly full. Clients with unanswered requests should then
-/// leave the rest to the others.
-default boolean isCrowded() { return false; }
+    /// leave the rest to the others.
+    default boolean isCrowded() {
+        return false;
+    }
 
-/// Starts the queued updates. Otherwise they may wait some milliseconds for the next turn.
+    /// Starts the queued updates. Otherwise they may wait some milliseconds for the next turn.
     void flush();
 
     /// The same, but if the updates are few and brief, the caller's thread runs them and their

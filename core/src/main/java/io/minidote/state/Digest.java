@@ -54,11 +54,14 @@ public final class Digest {
         private final Set<ReplicaId> origins;
 
         /// @param betweenSteps runs after each object, and after about each KiB of a large one
-public Hasher(VectorClock clock, VectorClock stable, Runnable betweenSteps) {
+        public Hasher(VectorClock clock, VectorClock stable, Runnable betweenSteps) {
             this.clock = clock;
             this.stable = stable;
             origins = new TreeSet<>(clock.replicas());
-            out.drainInto(bytes -> { sha.update(bytes); betweenSteps.run(); });
+            out.drainInto(bytes -> {
+                sha.update(bytes);
+                betweenSteps.run();
+            });
         }
 
         /// The checksum of one key; 0 if it has only such metadata.

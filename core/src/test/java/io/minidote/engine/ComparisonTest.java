@@ -11,11 +11,13 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.comparison.ComparisonSettings;
+import io.minidote.comparison.HashJob;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.membership.Release;
+import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -29,6 +31,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -123,34 +126,40 @@ class ComparisonTest extends TransferScenario {
     }
 
     @Test
-void theBackgroundHashesAChangingLargeKeyOnceAndInSteps() {
-var elements = IntStream.range(0, 5_000).mapToObj(i -> Bytes.of("element " + i)).toList();
-a.update(new Change<>(SET, new AddWinsSet.Operation.Add(elements)));
-cluster.settle();
-var weight = a.view.objects().weight();
-a.step(new Input.Compare(new ComparisonSettings(Duration.ofSeconds(1), weight / 3, weight / 16, 0)));
-for (var i = 0; i < 100 && status(a).comparison().latest().isEmpty(); i++) {
-a.update(add("more " + i));
-cluster.pass(1_000);
-}
-assertThat(jobs(b)).hasSizeGreaterThanOrEqualTo(4).noneMatch(HashJob::isUrgent);
-assertThat(jobs(b)).filteredOn(ComparisonTest::hasStepsInsideAKey).hasSize(1);
+    void theBackgroundHashesAChangingLargeKeyOnceAndInSteps() {
+        var elements = IntStream.range(0, 5_000).mapToObj(i -> Bytes.of("element " + i)).toList();
+        a.update(new Change<>(SET, new AddWinsSet.Operation.Add(elements)));
+        cluster.settle();
+        var weight = a.view.objects().weight();
+        a.step(
+                new Input.Compare(
+                        new ComparisonSettings(Duration.ofSeconds(1), weight / 3, weight / 16, 0)));
+        for (var i = 0; i < 100 && status(a).comparison().latest().isEmpty(); i++) {
+            a.update(add("more " + i));
+            cluster.pass(1_000);
+        }
+        assertThat(jobs(b)).hasSizeGreaterThanOrEqualTo(4).noneMatch(HashJob::isUrgent);
+        assertThat(jobs(b)).filteredOn(ComparisonTest::hasStepsInsideAKey).hasSize(1);
 
-b.wanted.clear();
-verify(a);
-assertThat(jobs(b)).map(HashJob::isUrgent).containsExactly(false, true, true, true);
-}
+        b.wanted.clear();
+        verify(a);
+        assertThat(jobs(b)).map(HashJob::isUrgent).containsExactly(false, true, true, true);
+    }
 
-private static List<HashJob> jobs(Machine machine) {
-return machine.wanted.stream().filter(Action.Hash.class::isInstance).map(action -> ((Action.Hash) action).job()).toList(); }
+    private static List<HashJob> jobs(Machine machine) {
+        return machine.wanted.stream()
+                .filter(Action.Hash.class::isInstance)
+                .map(action -> ((Action.Hash) action).job())
+                .toList();
+    }
 
-private static boolean hasStepsInsideAKey(HashJob job) {
-var steps = new AtomicInteger();
-job.run(steps::incrementAndGet);
-return steps.get() > 100; // a slice has about 50 keys
-}
+    private static boolean hasStepsInsideAKey(HashJob job) {
+        var steps = new AtomicInteger();
+        job.run(steps::incrementAndGet);
+        return steps.get() > 100; // a slice has about 50 keys
+    }
 
-@Test
+    @Test
     void changedMissingAndAdditionalKeysAreNamedWhileClientsWrite() {
         alter(
                 c,

@@ -17,6 +17,7 @@ import io.minidote.link.tcp.JGroupsLink;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.replica.Batch;
 import io.minidote.replica.CallId;
+import io.minidote.replica.ClientCallback;
 import io.minidote.replica.Failover;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
@@ -417,11 +418,16 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             Instant deadline,
             Watcher watcher,
             Consumer<Response> answer) {
-        ask(ClientCallback.around(answer, response -> { if (response instanceof Response.Watching(var number)) {
-                        loop().gateway().watches(number, watcher);
-                    }
-                    answer.accept(response);
-                }), id -> new Input.Watch(id, atLeast, clock.deadline(deadline), what));
+        ask(
+                ClientCallback.around(
+                        answer,
+                        response -> {
+                            if (response instanceof Response.Watching(var number)) {
+                                loop().gateway().watches(number, watcher);
+                            }
+                            answer.accept(response);
+                        }),
+                id -> new Input.Watch(id, atLeast, clock.deadline(deadline), what));
     }
 
     @Override
@@ -442,9 +448,12 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         RequestQueue.update(runtime, call, answer, input);
     }
 
-    @Override public boolean isCrowded() { return RequestQueue.isCrowded(runtime); }
+    @Override
+    public boolean isCrowded() {
+        return RequestQueue.isCrowded(runtime);
+    }
 
-void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
+    void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
         RequestQueue.ask(runtime, answer, request);
     }
 

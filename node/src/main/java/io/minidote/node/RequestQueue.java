@@ -21,13 +21,15 @@ final class RequestQueue {
     private RequestQueue() {}
 
     /// Whether three quarters of `limit.queue` or of `limit.queue-bytes` are taken.
-static boolean isCrowded(@Nullable NodeRuntime here) {
-if (here == null) { return false; }
-var unanswered = here.loop.gateway().unanswered();
-return unanswered.held() > unanswered.limit() / 4 * 3 || here.mailbox.isCrowded();
-}
+    static boolean isCrowded(@Nullable NodeRuntime here) {
+        if (here == null) {
+            return false;
+        }
+        var unanswered = here.loop.gateway().unanswered();
+        return unanswered.held() > unanswered.limit() / 4 * 3 || here.mailbox.isCrowded();
+    }
 
-/// Queues an update, whose bytes count until it is answered.
+    /// Queues an update, whose bytes count until it is answered.
     static void update(
             @Nullable NodeRuntime here,
             PendingCall call,

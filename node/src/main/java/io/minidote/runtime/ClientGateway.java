@@ -162,9 +162,11 @@ public final class ClientGateway {
     }
 
     /// Forgets the last `count` added requests, which return to the mailbox.
-void withdraw(int count) { ofThisTurn.subList(ofThisTurn.size() - count, ofThisTurn.size()).clear(); }
+    void withdraw(int count) {
+        ofThisTurn.subList(ofThisTurn.size() - count, ofThisTurn.size()).clear();
+    }
 
-/// Moves the unanswered requests of the turn to those that wait.
+    /// Moves the unanswered requests of the turn to those that wait.
     void endTurn() {
         var blocked = 0L;
         for (var request : ofThisTurn) {

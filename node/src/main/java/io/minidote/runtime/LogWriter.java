@@ -126,7 +126,8 @@ public final class LogWriter {
     }
 
     /// The moving average of the time for which a turn waits for its sync.
-long syncNanos() { return always ? syncNanos : 0;
+    long syncNanos() {
+        return always ? syncNanos : 0;
     }
 
     // --- in a turn

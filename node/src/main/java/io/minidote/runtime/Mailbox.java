@@ -23,12 +23,18 @@ import java.util.TreeMap;
 public final class Mailbox {
 
     sealed interface Mail {
-/// Whether it keeps its place among the requests of a client.
-default boolean isOfClient() { return this instanceof Request || this instanceof Event(_, Input.GiveUp _); }
+        /// Whether it keeps its place among the requests of a client.
+        default boolean isOfClient() {
+            return this instanceof Request || this instanceof Event(_, Input.GiveUp _);
+        }
 
-/// Whether it keeps its place among the messages.
-default boolean isOfPeer() { return this instanceof Message || this instanceof Event(_, var input) && (input instanceof Input.Connected || input instanceof Input.Disconnected); }
-
+        /// Whether it keeps its place among the messages.
+        default boolean isOfPeer() {
+            return this instanceof Message
+                    || this instanceof Event(_, var input)
+                            && (input instanceof Input.Connected
+                                    || input instanceof Input.Disconnected);
+        }
 
         /// @param count how many requests it contains
         /// @param isBrief whether each of them is done in microseconds
@@ -60,7 +66,7 @@ default boolean isOfPeer() { return this instanceof Message || this instanceof E
     private static final int ENOUGH = 256;
 
     /// A longer message of updates is divided.
-private static final int PORTION_BYTES = 16 << 10;
+    private static final int PORTION_BYTES = 16 << 10;
 
     /// Up to this number of brief requests, the thread that has read them is faster than a wake-up
     /// of the loop's thread.
@@ -82,17 +88,17 @@ private static final int PORTION_BYTES = 16 << 10;
     private final RequestLine line;
     private final long mostBytes;
     private final ConsumerLock lock = new ConsumerLock();
-    
-/// The messages and events.
-private Deque<Mail> mails = new ArrayDeque<>();
+
+    /// The messages and events.
+    private Deque<Mail> mails = new ArrayDeque<>();
 
     /// The share of each peer in [#bytes]; peers without messages are absent.
     private final Map<ReplicaId, Long> held = new TreeMap<>();
 
     /// How many events may pass messages.
-private int passing;
+    private int passing;
 
-/// How many messages are not brief.
+    /// How many messages are not brief.
     private int lasting;
 
     private int messages;
@@ -104,8 +110,6 @@ private int passing;
 
     /// Whether an urgent message has come behind a backlog since the latest [#take].
     private boolean hasUrgentBehind;
-
-    
 
     /// The remaining takes of [#AFTER_MANY].
     private int leftToLoop;
@@ -219,7 +223,8 @@ private int passing;
         try {
             return lasting == 0
                     && leftToLoop == 0
-                    && line.isBrief() && line.requests() <= FEW
+                    && line.isBrief()
+                    && line.requests() <= FEW
                     && bytes <= FEW_BYTES
                     && messages == mails.size();
         } finally {
@@ -228,7 +233,14 @@ private int passing;
     }
 
     /// Whether three quarters of the room for requests are taken.
-public boolean isCrowded() { lock.lock(); try { return line.isCrowded(); } finally { lock.unlock(); } }
+    public boolean isCrowded() {
+        lock.lock();
+        try {
+            return line.isCrowded();
+        } finally {
+            lock.unlock();
+        }
+    }
 
     /// Drops the message when it does not fit beside others: it will be asked for again. One is
     /// always taken, however large. A peer with messages here may not have more than is left for
@@ -299,25 +311,36 @@ public boolean isCrowded() { lock.lock(); try { return line.isCrowded(); } final
     void put(int incarnation, Input input) {
         lock.lock();
         try {
-            add(new Mail.Event(incarnation, input)); lock.wake();
+            add(new Mail.Event(incarnation, input));
+            lock.wake();
         } finally {
             lock.unlock();
         }
     }
 
     private void add(Mail mail) {
-if (mail.isOfClient()) { line.add(mail); } else { mails.add(mail); count(mail, 1); } }
+        if (mail.isOfClient()) {
+            line.add(mail);
+        } else {
+            mails.add(mail);
+            count(mail, 1);
+        }
+    }
 
-private void count(Mail mail, int sign) {
-if (mail instanceof Mail.Message(var input, var length, _, var canWait)) {
-messages += sign;
-patient += canWait ? sign : 0;
-lasting += canWait || isBrief(input) ? 0 : sign;
-bytes += (long) sign * length;
-var from = input.envelope().from();
-if (held.merge(from, (long) sign * length, Long::sum) == 0) { held.remove(from); }
-} else if (!mail.isOfPeer()) { passing += sign; }
-}
+    private void count(Mail mail, int sign) {
+        if (mail instanceof Mail.Message(var input, var length, _, var canWait)) {
+            messages += sign;
+            patient += canWait ? sign : 0;
+            lasting += canWait || isBrief(input) ? 0 : sign;
+            bytes += (long) sign * length;
+            var from = input.envelope().from();
+            if (held.merge(from, (long) sign * length, Long::sum) == 0) {
+                held.remove(from);
+            }
+        } else if (!mail.isOfPeer()) {
+            passing += sign;
+        }
+    }
 
     /// Wakes the consumer, or makes its next `take` return at once, even if the mailbox is empty.
     public void nudge() {
@@ -346,9 +369,9 @@ if (held.merge(from, (long) sign * length, Long::sum) == 0) { held.remove(from);
     /// Under load one sync of the log is for all that is taken, so many brief requests are.
     ///
     /// Messages and events come first. Requests and the node's events pass the messages that are
-/// left: clients must not wait until this replica has caught up.
-///
-/// @param most the maximum of messages, and that for [RequestLine#take]
+    /// left: clients must not wait until this replica has caught up.
+    ///
+    /// @param most the maximum of messages, and that for [RequestLine#take]
     /// @param mostBytes how many bytes of messages at most, unless one is larger
     List<Mail> take(int most, long mostBytes) {
         lock.lock();
@@ -358,8 +381,8 @@ if (held.merge(from, (long) sign * length, Long::sum) == 0) { held.remove(from);
                 moveUrgentAhead();
             }
             var taken = takeMessages(most, mostBytes);
-leftToLoop = line.take(most, taken) > FEW ? AFTER_MANY : Math.max(0, leftToLoop - 1);
-if (!mails.isEmpty() || !line.isEmpty()) {
+            leftToLoop = line.take(most, taken) > FEW ? AFTER_MANY : Math.max(0, leftToLoop - 1);
+            if (!mails.isEmpty() || !line.isEmpty()) {
                 lock.wake();
             }
             return taken;
@@ -369,36 +392,50 @@ if (!mails.isEmpty() || !line.isEmpty()) {
     }
 
     private List<Mail> takeMessages(int most, long mostBytes) {
-var taken = new ArrayList<Mail>();
-var passed = new ArrayList<Mail>(0);
-var takenBytes = 0L;
-while (!mails.isEmpty() && (passed.isEmpty() || passing > 0)) {
-var mail = mails.removeFirst();
-var length = mail instanceof Mail.Message message ? message.bytes() : 0;
-var fits = taken.size() < most && (takenBytes == 0 || takenBytes + length <= mostBytes);
-if (passed.isEmpty() && fits || !mail.isOfPeer()) {
-takenBytes += length; count(mail, -1); taken.add(mail);
-} else { passed.add(mail); }
-}
-while (!passed.isEmpty()) { mails.addFirst(passed.removeLast()); }
-return taken;
-}
+        var taken = new ArrayList<Mail>();
+        var passed = new ArrayList<Mail>(0);
+        var takenBytes = 0L;
+        while (!mails.isEmpty() && (passed.isEmpty() || passing > 0)) {
+            var mail = mails.removeFirst();
+            var length = mail instanceof Mail.Message message ? message.bytes() : 0;
+            var fits = taken.size() < most && (takenBytes == 0 || takenBytes + length <= mostBytes);
+            if (passed.isEmpty() && fits || !mail.isOfPeer()) {
+                takenBytes += length;
+                count(mail, -1);
+                taken.add(mail);
+            } else {
+                passed.add(mail);
+            }
+        }
+        while (!passed.isEmpty()) {
+            mails.addFirst(passed.removeLast());
+        }
+        return taken;
+    }
 
-/// Returns the mail for which a turn had no time. The loop's thread continues with it.
-///
-/// @param handled the other mail of that turn
-void putBack(List<Mail> left, List<Mail> handled) {
-lock.lock();
-try {
-for (var mail : left.reversed()) {
-if (mail.isOfClient()) { line.putBack(mail); } else { mails.addFirst(mail); count(mail, 1); } }
-line.noteServed(handled);
-leftToLoop = AFTER_MANY;
-lock.wake();
-} finally { lock.unlock(); }
-}
+    /// Returns the mail for which a turn had no time. The loop's thread continues with it.
+    ///
+    /// @param handled the other mail of that turn
+    void putBack(List<Mail> left, List<Mail> handled) {
+        lock.lock();
+        try {
+            for (var mail : left.reversed()) {
+                if (mail.isOfClient()) {
+                    line.putBack(mail);
+                } else {
+                    mails.addFirst(mail);
+                    count(mail, 1);
+                }
+            }
+            line.noteServed(handled);
+            leftToLoop = AFTER_MANY;
+            lock.wake();
+        } finally {
+            lock.unlock();
+        }
+    }
 
-private static boolean isBulk(Input.Received message) {
+    private static boolean isBulk(Input.Received message) {
         return Priority.of(message.envelope().message()) == Priority.BULK;
     }
 
@@ -423,8 +460,6 @@ private static boolean isBulk(Input.Received message) {
         mails = ahead;
     }
 
-    
-
     /// Takes everything if [#hasOnlyFewAndBrief] still holds, else nothing.
     List<Mail> takeFewAndBrief() {
         lock.lock();
@@ -440,8 +475,8 @@ private static boolean isBulk(Input.Received message) {
         lock.lock();
         try {
             var all = takeMessages(Integer.MAX_VALUE, Long.MAX_VALUE);
-var _ = line.take(Integer.MAX_VALUE, all);
-return all;
+            var _ = line.take(Integer.MAX_VALUE, all);
+            return all;
         } finally {
             lock.unlock();
         }

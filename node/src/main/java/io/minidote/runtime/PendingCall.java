@@ -1,6 +1,7 @@
 package io.minidote.runtime;
 
 import io.minidote.replica.CallId;
+import io.minidote.replica.ClientCallback;
 import io.minidote.replica.Response;
 import java.util.function.Consumer;
 
@@ -10,8 +11,8 @@ public final class PendingCall implements CallId {
 
     private Consumer<Response> answer;
 
-/// See [ClientCallback].
-final Object client;
+    /// See [ClientCallback].
+    final Object client;
 
     /// Its neighbours in the list of waiting requests that [ClientGateway] keeps; itself if it is
     /// not in the list.
@@ -43,24 +44,24 @@ final Object client;
     /// @param blocks whether it may wait until another client writes something
     public PendingCall(Consumer<Response> answer, long bytes, long began, boolean blocks) {
         this.answer = answer;
-client = answer instanceof ClientCallback named ? named.client() : Thread.currentThread();
+        client = answer instanceof ClientCallback named ? named.client() : Thread.currentThread();
         this.blocks = blocks;
         this.bytes = bytes;
         this.began = began;
     }
 
     /// Makes this the call for the first `done` updates of its batch.
-///
-/// @return the call for the `left` other ones, which takes over the memory
-PendingCall divide(int done, int left) {
-var joined = new DividedBatch(answer, done, left);
-var rest = new PendingCall(new ClientCallback(client, joined::answerRest), bytes, began);
-answer = joined::answerFirst;
-bytes = 0;
-return rest;
-}
+    ///
+    /// @return the call for the `left` other ones, which takes over the memory
+    PendingCall divide(int done, int left) {
+        var joined = new DividedBatch(answer, done, left);
+        var rest = new PendingCall(new ClientCallback(client, joined::answerRest), bytes, began);
+        answer = joined::answerFirst;
+        bytes = 0;
+        return rest;
+    }
 
-public long bytes() {
+    public long bytes() {
         return bytes;
     }
 

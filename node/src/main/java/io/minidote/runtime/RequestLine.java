@@ -2,112 +2,151 @@ package io.minidote.runtime;
 
 import io.minidote.replica.Input;
 import io.minidote.runtime.Mailbox.Mail;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
 
 /// The mail of clients in the [Mailbox], whose lock guards it.
 ///
 /// If a turn leaves requests, the clients that it has served move behind all others. The mail of
 /// one client keeps its order.
 final class RequestLine {
-/// This number of brief requests counts as one other input.
-private static final int BRIEF_FOR_ONE = 8;
+    /// This number of brief requests counts as one other input.
+    private static final int BRIEF_FOR_ONE = 8;
 
-/// If more are taken at a time, the rest moves to a new queue: adding references to an old
-/// object costs the garbage collector more.
-private static final int MANY = 32;
+    /// If more are taken at a time, the rest moves to a new queue: adding references to an old
+    /// object costs the garbage collector more.
+    private static final int MANY = 32;
 
-private final int limit;
-private Deque<Mail> mails = new ArrayDeque<>();
-private int requests;
+    private final int limit;
+    private Deque<Mail> mails = new ArrayDeque<>();
+    private int requests;
 
-/// The number of requests that are no updates.
-private int questions;
+    /// The number of requests that are no updates.
+    private int questions;
 
-/// The number of mails that are not brief.
-private int lasting;
+    /// The number of mails that are not brief.
+    private int lasting;
 
-/// The number of requests in the latest turn.
-private int taken;
+    /// The number of requests in the latest turn.
+    private int taken;
 
-/// The clients that move to the end before the next take.
-private Set<Object> served = Set.of();
+    /// The clients that move to the end before the next take.
+    private Set<Object> served = Set.of();
 
-/// @param limit `limit.queue`
-RequestLine(int limit) { this.limit = limit; }
+    /// @param limit `limit.queue`
+    RequestLine(int limit) {
+        this.limit = limit;
+    }
 
-boolean isEmpty() { return mails.isEmpty(); }
+    boolean isEmpty() {
+        return mails.isEmpty();
+    }
 
-boolean isBrief() { return lasting == 0; }
+    boolean isBrief() {
+        return lasting == 0;
+    }
 
-int requests() { return requests; }
+    int requests() {
+        return requests;
+    }
 
-/// The requests of the running turn count, because it may return them.
-boolean isCrowded() { return requests + taken > limit - limit / 4; }
+    /// The requests of the running turn count, because it may return them.
+    boolean isCrowded() {
+        return requests + taken > limit - limit / 4;
+    }
 
-/// Updates leave an eighth of the room to questions, so that a busy node can still report its
-/// status.
-boolean hasRoom(Input.Request request) {
-return isUpdate(request) ? requests < limit - limit / 8 : requests < limit || questions < limit / 8; }
+    /// Updates leave an eighth of the room to questions, so that a busy node can still report its
+    /// status.
+    boolean hasRoom(Input.Request request) {
+        return isUpdate(request)
+                ? requests < limit - limit / 8
+                : requests < limit || questions < limit / 8;
+    }
 
-private static boolean isUpdate(Input.Request request) {
-return request instanceof Input.Update || request instanceof Input.Updates || request instanceof Input.Commit || request instanceof Input.Strong; }
+    private static boolean isUpdate(Input.Request request) {
+        return request instanceof Input.Update
+                || request instanceof Input.Updates
+                || request instanceof Input.Commit
+                || request instanceof Input.Strong;
+    }
 
-void add(Mail mail) { mails.add(mail); count(mail, 1); }
+    void add(Mail mail) {
+        mails.add(mail);
+        count(mail, 1);
+    }
 
-/// Returns a mail of the latest take to the front.
-void putBack(Mail mail) {
-mails.addFirst(mail);
-count(mail, 1);
-taken = 0;
-}
+    /// Returns a mail of the latest take to the front.
+    void putBack(Mail mail) {
+        mails.addFirst(mail);
+        count(mail, 1);
+        taken = 0;
+    }
 
-private void count(Mail mail, int sign) {
-if (mail instanceof Mail.Request(var input, var count, var isBrief)) {
-requests += sign * count;
-questions += isUpdate(input) ? 0 : sign;
-lasting += isBrief ? 0 : sign;
-} else { lasting += sign; }
-}
+    private void count(Mail mail, int sign) {
+        if (mail instanceof Mail.Request(var input, var count, var isBrief)) {
+            requests += sign * count;
+            questions += isUpdate(input) ? 0 : sign;
+            lasting += isBrief ? 0 : sign;
+        } else {
+            lasting += sign;
+        }
+    }
 
-/// Adds the next mails to `turn`, and returns the number of their requests.
-///
-/// @param most their maximum; of brief requests and those in batches eight times as many
-int take(int most, List<Mail> turn) {
-if (!served.isEmpty()) { rotate(); }
-var before = requests;
-for (var left = (long) most * BRIEF_FOR_ONE; left > 0 && !mails.isEmpty(); ) {
-var mail = mails.remove();
-count(mail, -1);
-turn.add(mail);
-left -= mail instanceof Mail.Request(_, var count, var isBrief) ? Math.max(count, isBrief ? 1 : BRIEF_FOR_ONE) : BRIEF_FOR_ONE;
-}
-if (turn.size() > MANY) { mails = new ArrayDeque<>(mails); }
-noteServed(turn);
-taken = before - requests;
-return taken;
-}
+    /// Adds the next mails to `turn`, and returns the number of their requests.
+    ///
+    /// @param most their maximum; of brief requests and those in batches eight times as many
+    int take(int most, List<Mail> turn) {
+        if (!served.isEmpty()) {
+            rotate();
+        }
+        var before = requests;
+        for (var left = (long) most * BRIEF_FOR_ONE; left > 0 && !mails.isEmpty(); ) {
+            var mail = mails.remove();
+            count(mail, -1);
+            turn.add(mail);
+            left -=
+                    mail instanceof Mail.Request(_, var count, var isBrief)
+                            ? Math.max(count, isBrief ? 1 : BRIEF_FOR_ONE)
+                            : BRIEF_FOR_ONE;
+        }
+        if (turn.size() > MANY) {
+            mails = new ArrayDeque<>(mails);
+        }
+        noteServed(turn);
+        taken = before - requests;
+        return taken;
+    }
 
-void noteServed(List<Mail> turn) {
-if (!mails.isEmpty()) {
-served = Collections.newSetFromMap(new IdentityHashMap<>());
-turn.stream().filter(Mail::isOfClient).forEach(mail -> served.add(client(mail)));
-}
-}
+    void noteServed(List<Mail> turn) {
+        if (!mails.isEmpty()) {
+            served = Collections.newSetFromMap(new IdentityHashMap<>());
+            turn.stream().filter(Mail::isOfClient).forEach(mail -> served.add(client(mail)));
+        }
+    }
 
-private void rotate() {
-var ahead = new ArrayDeque<Mail>(mails.size());
-var behind = new ArrayList<Mail>();
-for (var mail : mails) { (served.contains(client(mail)) ? behind : ahead).add(mail); }
-ahead.addAll(behind);
-mails = ahead;
-served = Set.of();
-}
+    private void rotate() {
+        var ahead = new ArrayDeque<Mail>(mails.size());
+        var behind = new ArrayList<Mail>();
+        for (var mail : mails) {
+            (served.contains(client(mail)) ? behind : ahead).add(mail);
+        }
+        ahead.addAll(behind);
+        mails = ahead;
+        served = Set.of();
+    }
 
-private static Object client(Mail mail) {
-var id = switch (mail) {
-case Mail.Request request -> request.input().id();
-case Mail.Event(_, Input.GiveUp(var call)) -> call;
-default -> throw new IllegalArgumentException(mail + " has no client");
-};
-return id instanceof PendingCall call ? call.client : id;
-}
+    private static Object client(Mail mail) {
+        var id =
+                switch (mail) {
+                    case Mail.Request request -> request.input().id();
+                    case Mail.Event(_, Input.GiveUp(var call)) -> call;
+                    default -> throw new IllegalArgumentException(mail + " has no client");
+                };
+        return id instanceof PendingCall call ? call.client : id;
+    }
 }

@@ -1,7 +1,11 @@
 package io.minidote.runtime;
 
 import io.minidote.replica.Input;
+import io.minidote.replica.StepLimit;
 import io.minidote.runtime.Mailbox.Mail;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Ends one turn when its time is over, and collects the mail that is left for later turns.
@@ -9,80 +13,106 @@ import org.jspecify.annotations.Nullable;
 /// The time is measured, because the size of a request says little about its work. The messages of
 /// peers come first, and then the requests. Each kind has its own time, so neither starves.
 final class TurnLimit implements StepLimit {
-static final long LEAST_NANOS = 20_000_000;
-private static final long MOST_NANOS = 100_000_000;
+    static final long LEAST_NANOS = 20_000_000;
+    private static final long MOST_NANOS = 100_000_000;
 
-/// Requests get the time of this number of syncs, so that a slow disk keeps its throughput.
-private static final int SYNCS = 8;
+    /// Requests get the time of this number of syncs, so that a slow disk keeps its throughput.
+    private static final int SYNCS = 8;
 
-/// Messages get this multiple of the time of requests: they carry the writes of several nodes.
-static final int FOR_PEERS = 3;
+    /// Messages get this multiple of the time of requests: they carry the writes of several nodes.
+    static final int FOR_PEERS = 3;
 
-/// The time of one kind of mail. It begins with the first mail, which is always handled.
-private final class Share {
-private final long nanos;
-private long began;
-private boolean hasBegun;
-private boolean isOver;
+    /// The time of one kind of mail. It begins with the first mail, which is always handled.
+    private final class Share {
+        private final long nanos;
+        private long began;
+        private boolean hasBegun;
+        private boolean isOver;
 
-Share(long nanos) { this.nanos = nanos; }
+        Share(long nanos) {
+            this.nanos = nanos;
+        }
 
-boolean admits(boolean lacksRoom) {
-if (hasBegun) {
-isOver = isOver || lacksRoom || clock.getAsLong() - began >= nanos;
-} else { hasBegun = true; began = clock.getAsLong(); }
-return !isOver;
-}
-}
+        boolean admits(boolean lacksRoom) {
+            if (hasBegun) {
+                isOver = isOver || lacksRoom || clock.getAsLong() - began >= nanos;
+            } else {
+                hasBegun = true;
+                began = clock.getAsLong();
+            }
+            return !isOver;
+        }
+    }
 
-private final List<Mail> mails;
-private final int offset;
-private final LongSupplier clock;
-private final Share peers;
-private final Share clients;
+    private final List<Mail> mails;
+    private final int offset;
+    private final LongSupplier clock;
+    private final Share peers;
+    private final Share clients;
 
-/// The mail that the replica has handled, and the mail that returns to the mailbox.
-final List<Mail> handled;
+    /// The mail that the replica has handled, and the mail that returns to the mailbox.
+    final List<Mail> handled;
 
-final List<Mail> left = new ArrayList<>(0);
+    final List<Mail> left = new ArrayList<>(0);
 
-/// The number of the last requests that the replica has not seen.
-private int withdrawn;
+    /// The number of the last requests that the replica has not seen.
+    private int withdrawn;
 
-private Input.@Nullable Request latest;
+    private Input.@Nullable Request latest;
 
-/// @param mails one for each input of the step from `offset` on
-/// @param syncNanos the usual wait of a turn for the disk
-/// @param clock gives nanoseconds
-TurnLimit(List<Mail> mails, int offset, long syncNanos, LongSupplier clock) {
-this.mails = mails; this.offset = offset; this.clock = clock;
-var nanos = Math.clamp(SYNCS * syncNanos, LEAST_NANOS, MOST_NANOS);
-clients = new Share(nanos);
-peers = new Share(FOR_PEERS * nanos);
-handled = new ArrayList<>(mails.size());
-}
+    /// @param mails one for each input of the step from `offset` on
+    /// @param syncNanos the usual wait of a turn for the disk
+    /// @param clock gives nanoseconds
+    TurnLimit(List<Mail> mails, int offset, long syncNanos, LongSupplier clock) {
+        this.mails = mails;
+        this.offset = offset;
+        this.clock = clock;
+        var nanos = Math.clamp(SYNCS * syncNanos, LEAST_NANOS, MOST_NANOS);
+        clients = new Share(nanos);
+        peers = new Share(FOR_PEERS * nanos);
+        handled = new ArrayList<>(mails.size());
+    }
 
-int withdrawn() { return withdrawn; }
+    int withdrawn() {
+        return withdrawn;
+    }
 
-@Override public boolean admits(int index, boolean lacksRoom) {
-if (index < offset || index - offset >= mails.size()) { return true; }
-var mail = mails.get(index - offset);
-var isAdmitted = mail.isOfClient() ? clients.admits(lacksRoom) : !mail.isOfPeer() || peers.admits(false);
-(isAdmitted ? handled : left).add(mail);
-if (mail instanceof Mail.Request request) {
-latest = isAdmitted ? request.input() : null;
-withdrawn += isAdmitted ? 0 : 1;
-}
-return isAdmitted;
-}
+    @Override
+    public boolean admits(int index, boolean lacksRoom) {
+        if (index < offset || index - offset >= mails.size()) {
+            return true;
+        }
+        var mail = mails.get(index - offset);
+        var isAdmitted =
+                mail.isOfClient()
+                        ? clients.admits(lacksRoom)
+                        : !mail.isOfPeer() || peers.admits(false);
+        (isAdmitted ? handled : left).add(mail);
+        if (mail instanceof Mail.Request request) {
+            latest = isAdmitted ? request.input() : null;
+            withdrawn += isAdmitted ? 0 : 1;
+        }
+        return isAdmitted;
+    }
 
-/// A batch that has waited in the replica stays whole: later requests of its client are there, too.
-@Override @SuppressWarnings("ReferenceEquality")
-public boolean cuts(Input.Updates updates, int done, boolean lacksRoom) {
-if (updates != latest || !(updates.id() instanceof PendingCall call) || clients.admits(lacksRoom)) { return false; }
-var batch = new DividedBatch.Rest(updates.batch(), done);
-var rest = new Input.Updates(call.divide(done, batch.size()), updates.atLeast(), updates.deadline(), batch);
-left.add(new Mail.Request(rest, batch.size(), false));
-return true;
-}
+    /// A batch that has waited in the replica stays whole: later requests of its client are there,
+    /// too.
+    @Override
+    @SuppressWarnings("ReferenceEquality")
+    public boolean cuts(Input.Updates updates, int done, boolean lacksRoom) {
+        if (updates != latest
+                || !(updates.id() instanceof PendingCall call)
+                || clients.admits(lacksRoom)) {
+            return false;
+        }
+        var batch = new DividedBatch.Rest(updates.batch(), done);
+        var rest =
+                new Input.Updates(
+                        call.divide(done, batch.size()),
+                        updates.atLeast(),
+                        updates.deadline(),
+                        batch);
+        left.add(new Mail.Request(rest, batch.size(), false));
+        return true;
+    }
 }

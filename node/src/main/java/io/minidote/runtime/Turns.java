@@ -12,6 +12,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
 import io.minidote.replica.Status;
+import io.minidote.replica.StepLimit;
 import io.minidote.replica.WatchEvent;
 import io.minidote.state.View;
 import java.io.IOException;
@@ -30,16 +31,16 @@ import java.util.TreeMap;
 /// mailbox ─► step ─► append, sync ─► step(persisted) ─► publish, reply, send
 /// ```
 ///
-/// Each turn takes what has come, at most as much as the log has room for and [TurnLimit] admits, and writes and syncs it
-/// once: under load, many requests share one sync. Other threads read the log ([TransferReader]),
-/// write snapshots ([Archive]), make room and sync by the second ([LogWriter]), and report back
-/// through the mailbox.
+/// Each turn takes what has come, at most as much as the log has room for and [TurnLimit] admits,
+/// and writes and syncs it once: under load, many requests share one sync. Other threads read the
+/// log ([TransferReader]), write snapshots ([Archive]), make room and sync by the second
+/// ([LogWriter]), and report back through the mailbox.
 ///
 /// Only one thread at a time takes a turn; [Loop] chooses it.
 final class Turns {
 
     private static final int MOST_INPUTS = 512;
-private static final long MOST_MESSAGE_BYTES = 4 << 20;
+    private static final long MOST_MESSAGE_BYTES = 4 << 20;
 
     /// Time for which a replica that starts with data waits for the other members if it hears none.
     /// They need as long to notice that an earlier process of this node is silent.
@@ -58,7 +59,7 @@ private static final long MOST_MESSAGE_BYTES = 4 << 20;
     final PeerCapacities capacities;
     private final PeerSender sender;
     private final MemoryReporter memory;
-    
+
     private final LongTurns longTurns = new LongTurns(LOG::warn);
 
     /// How far the cluster's time is ahead of this machine's clock.
@@ -74,8 +75,8 @@ private static final long MOST_MESSAGE_BYTES = 4 << 20;
     /// The latest pause of [#pacing] that the replica has been told.
     private long toldPause;
 
-/// The peers whose messages waited in a backlog after the latest turn.
-private List<String> backlogged = List.of();
+    /// The peers whose messages waited in a backlog after the latest turn.
+    private List<String> backlogged = List.of();
 
     /// The updates that have failed in this process, by origin. The next start tries them again.
     private final Map<ReplicaId, Input.Hold> holds = new TreeMap<>();
@@ -184,9 +185,9 @@ private List<String> backlogged = List.of();
             inputs.add(new Input.Arriving(peer)); // or its updates would be pulled from others
         }
         var offset = inputs.size();
-var offered = addInputs(mails, inputs);
-var limit = new TurnLimit(offered, offset, node.writer.syncNanos(), System::nanoTime);
-node.strong.tick();
+        var offered = addInputs(mails, inputs);
+        var limit = new TurnLimit(offered, offset, node.writer.syncNanos(), System::nanoTime);
+        node.strong.tick();
         if (inputs.size() == usual && !mails.isEmpty() && !node.strong.isUrgent()) {
             return; // the mail was only for the group
         }
@@ -199,10 +200,10 @@ node.strong.tick();
         var actions = step(inputs, limit);
         var stepped = System.nanoTime();
         if (!limit.left.isEmpty()) {
-node.gateway.withdraw(limit.withdrawn());
-node.mailbox.putBack(limit.left, limit.handled);
-}
-backlogged = node.mailbox.backlogged();
+            node.gateway.withdraw(limit.withdrawn());
+            node.mailbox.putBack(limit.left, limit.handled);
+        }
+        backlogged = node.mailbox.backlogged();
         perform(actions);
         node.gateway.endTurn();
         var finished = System.nanoTime();
@@ -220,23 +221,36 @@ backlogged = node.mailbox.backlogged();
     }
 
     /// Adds the inputs for the replica, and returns the mail of each.
-private List<Mailbox.Mail> addInputs(List<Mailbox.Mail> mails, List<Input> inputs) throws IOException {
-var offered = new ArrayList<Mailbox.Mail>(mails.size());
-for (var mail : mails) {
-var input = switch (mail) {
-case Mailbox.Mail.Request request -> admit(request.input());
-case Mailbox.Mail.Message message -> node.strong.receive(message.input().envelope()) ? null : message.now();
-// A request that is given up may have reached a later incarnation.
-case Mailbox.Mail.Event(var number, var event) -> number == node.incarnation().number() || mail.isOfClient() ? event : null;
-};
-if (input != null) { inputs.add(input); offered.add(mail); }
-}
-return offered;
-}
+    private List<Mailbox.Mail> addInputs(List<Mailbox.Mail> mails, List<Input> inputs)
+            throws IOException {
+        var offered = new ArrayList<Mailbox.Mail>(mails.size());
+        for (var mail : mails) {
+            var input =
+                    switch (mail) {
+                        case Mailbox.Mail.Request request -> admit(request.input());
+                        case Mailbox.Mail.Message message ->
+                                node.strong.receive(message.input().envelope())
+                                        ? null
+                                        : message.now();
+                        // A request that is given up may have reached a later incarnation.
+                        case Mailbox.Mail.Event(var number, var event) ->
+                                number == node.incarnation().number() || mail.isOfClient()
+                                        ? event
+                                        : null;
+                    };
+            if (input != null) {
+                inputs.add(input);
+                offered.add(mail);
+            }
+        }
+        return offered;
+    }
 
-private List<Action> step(List<Input> inputs) { return step(inputs, StepLimit.NONE); }
+    private List<Action> step(List<Input> inputs) {
+        return step(inputs, StepLimit.NONE);
+    }
 
-private List<Action> step(List<Input> inputs, StepLimit limit) {
+    private List<Action> step(List<Input> inputs, StepLimit limit) {
         node.recorder.record(inputs);
         var actions = node.incarnation().replica().step(inputs, limit);
         correction = node.incarnation().replica().correction();
@@ -333,7 +347,8 @@ private List<Action> step(List<Input> inputs, StepLimit limit) {
                     announcements.forEach(node.gateway::announce);
             case Action.Notify(var notices) -> notices.forEach(node.gateway::noticed);
             case Action.Fetch(var fetch) -> node.reader.fetch(node.incarnation(), fetch);
-            case Action.Hash(var job) -> node.reader.hash(node.incarnation(), node.storage.replica(), job);
+            case Action.Hash(var job) ->
+                    node.reader.hash(node.incarnation(), node.storage.replica(), job);
             case Action.OfTransfer work -> node.transfers.perform(work);
             case Action.KeepState() -> node.archive.keep(node.transfers.keep());
             case Action.KeepLog log -> node.archive.keep(log);

@@ -2,93 +2,118 @@ package io.minidote.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.replica.Batch;
+import io.minidote.replica.ClientCallback;
 import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.runtime.Mailbox.Mail;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class TurnLimitTest {
-private final Mailbox mailbox = new Mailbox(16, 1_000);
-private final List<Response> responses = new ArrayList<>();
-private long now;
+    private final Mailbox mailbox = new Mailbox(16, 1_000);
+    private final List<Response> responses = new ArrayList<>();
+    private long now;
 
-private Input.Updates offer(String client, int size) {
-var call = new PendingCall(new ClientCallback(client, responses::add), 100, 0);
-Intent intent = _ -> Intent.Outcome.DROPPED;
-var updates = new Input.Updates(call, VectorClock.EMPTY, Instant.MAX, Batch.of(Collections.nCopies(size, intent)));
-assertThat(mailbox.offer(updates)).isEqualTo(Mailbox.Offer.TAKEN);
-return updates;
-}
+    private Input.Updates offer(String client, int size) {
+        var call = new PendingCall(new ClientCallback(client, responses::add), 100, 0);
+        Intent intent = _ -> Intent.Outcome.DROPPED;
+        var updates =
+                new Input.Updates(
+                        call,
+                        VectorClock.EMPTY,
+                        Instant.MAX,
+                        Batch.of(Collections.nCopies(size, intent)));
+        assertThat(mailbox.offer(updates)).isEqualTo(Mailbox.Offer.TAKEN);
+        return updates;
+    }
 
-/// A turn in which each mail takes all the time of requests.
-private List<Input> turn() {
-var mails = mailbox.take(100, 1_000);
-var limit = new TurnLimit(mails, 0, 0, () -> now);
-for (var i = 0; i < mails.size(); i++) { now += limit.admits(i, false) ? TurnLimit.LEAST_NANOS : 0; }
-mailbox.putBack(limit.left, limit.handled);
-return limit.handled.stream().map(TurnLimitTest::input).toList();
-}
+    /// A turn in which each mail takes all the time of requests.
+    private List<Input> turn() {
+        var mails = mailbox.take(100, 1_000);
+        var limit = new TurnLimit(mails, 0, 0, () -> now);
+        for (var i = 0; i < mails.size(); i++) {
+            now += limit.admits(i, false) ? TurnLimit.LEAST_NANOS : 0;
+        }
+        mailbox.putBack(limit.left, limit.handled);
+        return limit.handled.stream().map(TurnLimitTest::input).toList();
+    }
 
-private static Input input(Mail mail) {
-return switch (mail) {
-case Mail.Request request -> request.input();
-case Mail.Message message -> message.input();
-case Mail.Event event -> event.input();
-};
-}
+    private static Input input(Mail mail) {
+        return switch (mail) {
+            case Mail.Request request -> request.input();
+            case Mail.Message message -> message.input();
+            case Mail.Event event -> event.input();
+        };
+    }
 
-@Test
-void peersAndClientsHaveTheirOwnTime() {
-var first = offer("a", 1);
-var second = offer("a", 1);
-var peer = new ReplicaId("b", 1);
-var message = new Input.Received(new Envelope(peer, 1, new PeerMessage.Pull(peer, 1)));
-for (var i = 0; i <= TurnLimit.FOR_PEERS; i++) { mailbox.offer(message, 10); }
-mailbox.put(1, new Input.Disconnected("b"));
-mailbox.put(1, new Input.Notify(true));
+    @Test
+    void peersAndClientsHaveTheirOwnTime() {
+        var first = offer("a", 1);
+        var second = offer("a", 1);
+        var peer = new ReplicaId("b", 1);
+        var message = new Input.Received(new Envelope(peer, 1, new PeerMessage.Pull(peer, 1)));
+        for (var i = 0; i <= TurnLimit.FOR_PEERS; i++) {
+            mailbox.offer(message, 10);
+        }
+        mailbox.put(1, new Input.Disconnected("b"));
+        mailbox.put(1, new Input.Notify(true));
 
-assertThat(turn()).containsExactly(message, message, message, new Input.Notify(true), first);
-assertThat(mailbox.bytes()).isEqualTo(10);
-assertThat(turn()).containsExactly(message, new Input.Disconnected("b"), second);
-assertThat(mailbox.isUrgent()).isFalse();
-}
+        assertThat(turn())
+                .containsExactly(message, message, message, new Input.Notify(true), first);
+        assertThat(mailbox.bytes()).isEqualTo(10);
+        assertThat(turn()).containsExactly(message, new Input.Disconnected("b"), second);
+        assertThat(mailbox.isUrgent()).isFalse();
+    }
 
-@Test
-void aCancellationStaysBehindItsRequest() {
-var first = offer("a", 1);
-var second = offer("a", 1);
-mailbox.put(1, new Input.GiveUp(second.id()));
-var other = offer("b", 1);
-for (var next : List.of(first, other, second, new Input.GiveUp(second.id()))) { assertThat(turn()).containsExactly(next); }
-}
+    @Test
+    void aCancellationStaysBehindItsRequest() {
+        var first = offer("a", 1);
+        var second = offer("a", 1);
+        mailbox.put(1, new Input.GiveUp(second.id()));
+        var other = offer("b", 1);
+        for (var next : List.of(first, other, second, new Input.GiveUp(second.id()))) {
+            assertThat(turn()).containsExactly(next);
+        }
+    }
 
-@Test
-void returnedUpdatesLeaveRoomForQuestions() {
-offer("a", 13);
-var taken = mailbox.take(100, 0);
-assertThat(mailbox.isCrowded()).isTrue();
-offer("b", 13);
-mailbox.putBack(taken, List.of());
-assertThat(mailbox.offer(new Input.Inspect(new PendingCall(_ -> {})))).isEqualTo(Mailbox.Offer.TAKEN);
-}
+    @Test
+    void returnedUpdatesLeaveRoomForQuestions() {
+        offer("a", 13);
+        var taken = mailbox.take(100, 0);
+        assertThat(mailbox.isCrowded()).isTrue();
+        offer("b", 13);
+        mailbox.putBack(taken, List.of());
+        assertThat(mailbox.offer(new Input.Inspect(new PendingCall(_ -> {}))))
+                .isEqualTo(Mailbox.Offer.TAKEN);
+    }
 
-@Test
-void theRefusalOfARestKeepsTheResultsBeforeIt() {
-var waited = offer("a", 3);
-var updates = offer("a", 3);
-var limit = new TurnLimit(mailbox.take(100, 0), 0, 0, () -> now);
-assertThat(limit.admits(0, false) && limit.admits(1, false)).isTrue();
-assertThat(limit.cuts(updates, 1, false)).isFalse();
-assertThat(limit.cuts(waited, 1, true)).isFalse();
-assertThat(limit.cuts(updates, 2, true)).isTrue();
+    @Test
+    void theRefusalOfARestKeepsTheResultsBeforeIt() {
+        var waited = offer("a", 3);
+        var updates = offer("a", 3);
+        var limit = new TurnLimit(mailbox.take(100, 0), 0, 0, () -> now);
+        assertThat(limit.admits(0, false) && limit.admits(1, false)).isTrue();
+        assertThat(limit.cuts(updates, 1, false)).isFalse();
+        assertThat(limit.cuts(waited, 1, true)).isFalse();
+        assertThat(limit.cuts(updates, 2, true)).isTrue();
 
-var first = (PendingCall) updates.id();
-var rest = (PendingCall) ((Mail.Request) limit.left.getFirst()).input().id();
-assertThat(first.bytes() + rest.bytes()).isEqualTo(100);
-var clock = VectorClock.EMPTY.with(new ReplicaId("a", 1), 2);
-var refusal = new Response.Loading("merging");
-rest.answer(refusal);
-first.answer(new Response.UpdatedEach(clock, List.of(1, 2)));
-assertThat(responses).containsExactly(new Response.UpdatedEach(clock, List.of(1, 2, refusal)));
-}
+        var first = (PendingCall) updates.id();
+        var rest = (PendingCall) ((Mail.Request) limit.left.getFirst()).input().id();
+        assertThat(first.bytes() + rest.bytes()).isEqualTo(100);
+        var clock = VectorClock.EMPTY.with(new ReplicaId("a", 1), 2);
+        var refusal = new Response.Loading("merging");
+        rest.answer(refusal);
+        first.answer(new Response.UpdatedEach(clock, List.of(1, 2)));
+        assertThat(responses)
+                .containsExactly(new Response.UpdatedEach(clock, List.of(1, 2, refusal)));
+    }
 }

@@ -24,6 +24,7 @@ import io.minidote.replica.CopyNeed;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
+import io.minidote.replica.StepLimit;
 import io.minidote.replica.WithCopyNeed;
 import io.minidote.shard.Slots;
 import io.minidote.state.Location;
@@ -94,7 +95,7 @@ public final class Writer {
     /// How many updates of clients were refused for want of memory.
     private long outOfMemory;
 
-private StepLimit stepLimit = StepLimit.NONE;
+    private StepLimit stepLimit = StepLimit.NONE;
 
     /// The objects that the running commit requires to be unchanged.
     private List<Key<?, ?, ?>> unchanged = List.of();
@@ -193,9 +194,11 @@ private StepLimit stepLimit = StepLimit.NONE;
         serveBlocked();
     }
 
-    public void limitBatches(StepLimit limit) { stepLimit = limit; }
+    public void limitBatches(StepLimit limit) {
+        stepLimit = limit;
+    }
 
-public void update(Input.Updates updates) {
+    public void update(Input.Updates updates) {
         var results = new Object[updates.batch().size()];
         if (roomQueue.has(Stage.ADMITTED) || !run(updates, results)) {
             roomQueue.addBatch(Stage.ADMITTED, () -> run(updates, results));
@@ -208,21 +211,25 @@ public void update(Input.Updates updates) {
         var list = Arrays.asList(results);
         for (var i = Math.max(0, list.indexOf(null)); i < results.length; i++) {
             var lacksRoom = mustAppendFirst();
-if (i > 0 && stepLimit.cuts(updates, i, lacksRoom)) {
-batch.pause();
-answer(updates, Arrays.copyOf(results, i));
-return true; }
-if (lacksRoom) { batch.pause();
+            if (i > 0 && stepLimit.cuts(updates, i, lacksRoom)) {
+                batch.pause();
+                answer(updates, Arrays.copyOf(results, i));
+                return true;
+            }
+            if (lacksRoom) {
+                batch.pause();
                 return false;
             }
             var item = new BatchItem(list, i);
             execute(item, null, batch.intent(i)).ifPresent(what -> item.done(what.otherwise()));
             serveBlocked();
         }
-        answer(updates, results); return true; }
+        answer(updates, results);
+        return true;
+    }
 
-private void answer(Input.Updates updates, Object[] results) {
-context.copies.endBatch(updates.id());
+    private void answer(Input.Updates updates, Object[] results) {
+        context.copies.endBatch(updates.id());
         // The response takes the list of `List.of` as it is, and would copy any other twice.
         shared.answer(updates.id(), clock -> new Response.UpdatedEach(clock, List.of(results)));
     }

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.replica.Batch;
+import io.minidote.replica.ClientCallback;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
@@ -19,6 +20,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,11 +35,11 @@ public final class PatientClient {
     /// The interval at which the first request in the line is tried again.
     private static final long EVERY_MICROS = 1_000;
 
-    /// The unanswered requests that a connection may have while the queue is crowded. A batch counts
-/// once.
-private static final int SHARE = 2;
+    /// The unanswered requests that a connection may have while the queue is crowded. A batch
+    /// counts once.
+    private static final int SHARE = 2;
 
-private interface Question {
+    private interface Question {
         void ask(Consumer<Response> answer);
     }
 
@@ -68,7 +70,7 @@ private interface Question {
     private final Runnable goOn;
     private final Deque<Unsent> unsent = new ArrayDeque<>();
     private final AtomicInteger unanswered = new AtomicInteger();
-private boolean left;
+    private boolean left;
 
     /// Whether a retry is scheduled.
     private boolean retries;
@@ -115,13 +117,20 @@ private boolean left;
         }
     }
 
-    private boolean maySend() { return line.admits(this) && !hasItsShare(); }
+    private boolean maySend() {
+        return line.admits(this) && !hasItsShare();
+    }
 
-private boolean hasItsShare() { return unanswered.get() >= SHARE && replica.isCrowded(); }
+    private boolean hasItsShare() {
+        return unanswered.get() >= SHARE && replica.isCrowded();
+    }
 
-private void joinLine() {
-if (hasItsShare()) { // in the line it would stop all other connections
-line.leave(this); retryLater(); return; }
+    private void joinLine() {
+        if (hasItsShare()) { // in the line it would stop all other connections
+            line.leave(this);
+            retryLater();
+            return;
+        }
         line.join(this);
         if (line.isFirst(this)) {
             retryLater();
@@ -130,27 +139,33 @@ line.leave(this); retryLater(); return; }
 
     /// A full queue refuses on this thread, before the call returns.
     private boolean isTaken(Unsent next) {
-var refused = new boolean[1];
-Consumer<Response> answer = response -> {
-unanswered.decrementAndGet();
-if (response instanceof Response.Busy busy && busy.isQueueFull()) { refused[0] = true; } else { next.answer().accept(response); }
-};
-unanswered.incrementAndGet();
-next.question().ask(new ClientCallback(channel, answer));
-return !refused[0];
+        var refused = new boolean[1];
+        Consumer<Response> answer =
+                response -> {
+                    unanswered.decrementAndGet();
+                    if (response instanceof Response.Busy busy && busy.isQueueFull()) {
+                        refused[0] = true;
+                    } else {
+                        next.answer().accept(response);
+                    }
+                };
+        unanswered.incrementAndGet();
+        next.question().ask(new ClientCallback(channel, answer));
+        return !refused[0];
     }
 
     private void retryLater() {
         if (!retries) {
             retries = true;
             var _ =
-                    channel.eventLoop().schedule(
-                            () -> {
-                                retries = false;
-                                tryAgain();
-                            },
-                            EVERY_MICROS,
-                            TimeUnit.MICROSECONDS);
+                    channel.eventLoop()
+                            .schedule(
+                                    () -> {
+                                        retries = false;
+                                        tryAgain();
+                                    },
+                                    EVERY_MICROS,
+                                    TimeUnit.MICROSECONDS);
         }
     }
 

@@ -9,6 +9,7 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.move.MoveStep;
+import io.minidote.replica.ClientCallback;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
 import java.time.Duration;
@@ -46,13 +47,17 @@ public final class WriteSwitch {
         replica.update(
                 VectorClock.EMPTY,
                 Instant.now().plus(AGAIN.multipliedBy(ATTEMPTS)),
-                MoveStep.readOnly(isOff), new ClientCallback(connection.channel(), response -> {
-                    if (isOff && response instanceof Response.Updated) {
-                        connection.thread().execute(() -> awaitWrites(connection, reply));
-                    } else {
-                        reply.accept(Errors.of(response));
-                    }
-                })); replica.flush();
+                MoveStep.readOnly(isOff),
+                new ClientCallback(
+                        connection.channel(),
+                        response -> {
+                            if (isOff && response instanceof Response.Updated) {
+                                connection.thread().execute(() -> awaitWrites(connection, reply));
+                            } else {
+                                reply.accept(Errors.of(response));
+                            }
+                        }));
+        replica.flush();
     }
 
     /// The writer takes no further write, but the group of strong keys may still have some.
