@@ -24,7 +24,7 @@ class ExpensivePipelineTest {
     /// It is slow until the other client has written. Then its counts are negative.
     private static final String SCRIPT =
             "local n = redis.call('INCR', 'n') if redis.call('EXISTS', 'other') == 1 then return -n end"
-                    + " for i = 1, 2000000 do local a = i % 7 end return n";
+                    + " for i = 1, 500000 do local a = i % 7 end return n";
 
     @Test
     void anotherClientPassesAPipelineThatIsLongerThanTheQueue(@TempDir Path folder)
