@@ -161,10 +161,12 @@ public final class ClientGateway {
         ofThisTurn.add(request);
     }
 
-    /// Forgets the last `count` added requests, which return to the mailbox.
-    void withdraw(int count) {
-        ofThisTurn.subList(ofThisTurn.size() - count, ofThisTurn.size()).clear();
-    }
+    /// Forgets the added requests that return to the mailbox.
+void withdraw(List<Mailbox.Mail> mails) {
+var calls = new HashSet<CallId>();
+for (var mail : mails) { if (mail instanceof Mailbox.Mail.Request request) { calls.add(request.input().id()); } }
+ofThisTurn.removeIf(calls::contains);
+}
 
     /// Moves the unanswered requests of the turn to those that wait.
     void endTurn() {

@@ -55,8 +55,7 @@ final class TurnLimit implements StepLimit {
 
     final List<Mail> left = new ArrayList<>(0);
 
-    /// The number of the last requests that the replica has not seen.
-    private int withdrawn;
+    
 
     private Input.@Nullable Request latest;
 
@@ -73,9 +72,7 @@ final class TurnLimit implements StepLimit {
         handled = new ArrayList<>(mails.size());
     }
 
-    int withdrawn() {
-        return withdrawn;
-    }
+    
 
     @Override
     public boolean admits(int index, boolean lacksRoom) {
@@ -90,7 +87,7 @@ final class TurnLimit implements StepLimit {
         (isAdmitted ? handled : left).add(mail);
         if (mail instanceof Mail.Request request) {
             latest = isAdmitted ? request.input() : null;
-            withdrawn += isAdmitted ? 0 : 1;
+            
         }
         return isAdmitted;
     }

@@ -200,7 +200,7 @@ final class Turns {
         var actions = step(inputs, limit);
         var stepped = System.nanoTime();
         if (!limit.left.isEmpty()) {
-            node.gateway.withdraw(limit.withdrawn());
+            node.gateway.withdraw(limit.left);
             node.mailbox.putBack(limit.left, limit.handled);
         }
         backlogged = node.mailbox.backlogged();
@@ -258,7 +258,7 @@ final class Turns {
     }
 
     private Input admit(Input.Request request) {
-        node.gateway.add((PendingCall) request.id());
+        if (request.id() instanceof PendingCall call) { node.gateway.add(call); }
         return request;
     }
 
