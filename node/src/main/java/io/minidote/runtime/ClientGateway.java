@@ -5,6 +5,7 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.base.Bytes;
 import io.minidote.limit.Limit;
 import io.minidote.replica.Action;
+import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.KeyChange;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -17,6 +18,7 @@ import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
 import io.minidote.watch.ViewChanges;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -162,11 +164,15 @@ public final class ClientGateway {
     }
 
     /// Forgets the added requests that return to the mailbox.
-void withdraw(List<Mailbox.Mail> mails) {
-var calls = new HashSet<CallId>();
-for (var mail : mails) { if (mail instanceof Mailbox.Mail.Request request) { calls.add(request.input().id()); } }
-ofThisTurn.removeIf(calls::contains);
-}
+    void withdraw(List<Mailbox.Mail> mails) {
+        var calls = new HashSet<CallId>();
+        for (var mail : mails) {
+            if (mail instanceof Mailbox.Mail.Request request) {
+                calls.add(request.input().id());
+            }
+        }
+        ofThisTurn.removeIf(calls::contains);
+    }
 
     /// Moves the unanswered requests of the turn to those that wait.
     void endTurn() {

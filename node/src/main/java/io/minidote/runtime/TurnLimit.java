@@ -55,8 +55,6 @@ final class TurnLimit implements StepLimit {
 
     final List<Mail> left = new ArrayList<>(0);
 
-    
-
     private Input.@Nullable Request latest;
 
     /// @param mails one for each input of the step from `offset` on
@@ -72,8 +70,6 @@ final class TurnLimit implements StepLimit {
         handled = new ArrayList<>(mails.size());
     }
 
-    
-
     @Override
     public boolean admits(int index, boolean lacksRoom) {
         if (index < offset || index - offset >= mails.size()) {
@@ -87,7 +83,6 @@ final class TurnLimit implements StepLimit {
         (isAdmitted ? handled : left).add(mail);
         if (mail instanceof Mail.Request request) {
             latest = isAdmitted ? request.input() : null;
-            
         }
         return isAdmitted;
     }

@@ -258,7 +258,9 @@ final class Turns {
     }
 
     private Input admit(Input.Request request) {
-        if (request.id() instanceof PendingCall call) { node.gateway.add(call); }
+        if (request.id() instanceof PendingCall call) {
+            node.gateway.add(call);
+        }
         return request;
     }
 
