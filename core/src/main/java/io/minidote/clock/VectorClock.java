@@ -48,7 +48,11 @@ public final class VectorClock {
 
     /// How many events there are in the set.
     public long total() {
-        return Arrays.stream(counters).sum();
+        var total = 0L;
+        for (var counter : counters) {
+            total += counter;
+        }
+        return total;
     }
 
     public boolean contains(Dot dot) {

@@ -108,9 +108,17 @@ final class Outbound implements Runnable {
 
     private PeerClient open(Place place) throws Exception {
         var host = lookup.addresses(place.host()).getFirst();
-        var open = new PeerClient(self, host, place, peer.sendQueue::nudge);
+        var open = new PeerClient(self, host, place, this::ended);
         line = open;
         return open;
+    }
+
+    /// The end of a failed attempt must not end the pause behind it: a proxy accepts and closes
+    /// each connection while its node is down.
+    private void ended() {
+        if (peer.transmitter != null) {
+            peer.sendQueue.nudge();
+        }
     }
 
     private void speak(PeerClient open, PeerAddress address) throws Exception {

@@ -26,6 +26,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -310,6 +311,23 @@ class JGroupsLinkTest extends DiscoveryContract {
             within(() -> assertThat(atB.hints()).startsWith("+a", "-a", "+a"));
         }
         assertThat(b.status().strangers()).isZero();
+    }
+
+    @Test
+    void attemptsPauseWhileAProxyHangsUp() throws Exception {
+        try (var proxy = listen(address("b"))) {
+            proxy.setSoTimeout(60_000);
+            start("a", new Recorder(), "b");
+            var began = System.nanoTime();
+            for (var i = 0; i < 6; i++) {
+                try (var call = proxy.accept()) {
+                    var _ = read(call);
+                }
+            }
+            // The pauses take 1,250 ms, and a slow machine only adds to that.
+            assertThat(Duration.ofNanos(System.nanoTime() - began))
+                    .isGreaterThan(Duration.ofMillis(700));
+        }
     }
 
     @Test
