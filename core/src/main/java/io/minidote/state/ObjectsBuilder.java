@@ -353,7 +353,6 @@ public final class ObjectsBuilder implements Weighed {
         return new Objects(buckets.build(), weight, counts, counted, maker);
     }
 
-    @SuppressWarnings("ReferenceEquality")
     private void finishBucket(Bytes name, KeyMap.Editor<Slot> keys) {
         if (keys.isEmpty()) {
             oldBytes += keys.moreOldBytes(true);
@@ -364,7 +363,7 @@ public final class ObjectsBuilder implements Weighed {
             var after = KeyMap.arrange(before, this, FORM, layout);
             buckets.put(name, after);
             tables.note(name, after);
-            oldBytes += keys.moreOldBytes(after != before);
+            oldBytes += keys.moreOldBytes(false);
             weight += weight(name, after.size(), after) - weight(name, before.size(), before);
         }
     }

@@ -12,6 +12,9 @@ import java.util.Arrays;
 /// There are blocks of each size up to [#EXACT] units, then of eight sizes for each doubling, so a
 /// large block wastes an eighth at most. A freed block is used again for its size, cut into smaller
 /// ones or joined with its neighbours before another chunk is taken.
+///
+/// A [Compaction] closes sparse chunks. Their blocks are not given out again, and an empty one is
+/// released to the garbage collector.
 final class Blocks {
 
     static final int UNIT = Long.BYTES;
@@ -21,6 +24,11 @@ final class Blocks {
     /// Upper bound of the number of kinds: the largest blocks are an eighth of a chunk.
     static final int KINDS = 256;
 
+    /// The content of freed memory in tests. No header contains it.
+    static final long POISON = 0xDDDD_DDDD_DDDD_DDDDL;
+
+    private static final ByteBuffer NONE = ByteBuffer.allocate(0);
+
     private final Layout layout;
     private final int chunkUnits;
     private final int shift;
@@ -29,15 +37,23 @@ final class Blocks {
     /// ordering it could see the copy before its elements.
     private volatile ByteBuffer[] chunks = {};
 
-    /// Written after the new chunk, so an address that passes [#has] has a visible chunk.
-    private volatile int count;
+    /// The numbers of the chunks that are not [#NONE].
+    private final BitSet present = new BitSet();
+
+    private int count;
+
+    /// The bytes of each chunk's blocks that are not free.
+    private int[] usedIn = {};
+
+    /// Released chunks are used again until the garbage collector has freed them.
+    private final Deque<WeakReference<ByteBuffer>> released = new ArrayDeque<>();
 
     /// The units of the newest chunk that have not been given out.
     private int next;
 
     private int end;
 
-    private final FreeBlocks free;
+    final FreeBlocks free;
     private final FreedBlocks freed;
 
     /// The kind of the block that was given out last: the next ones are often of the same kind.
@@ -108,7 +124,14 @@ final class Blocks {
     }
 
     int allocate(int kind) {
-        used += bytes(kind);
+        var block = find(kind);
+        var bytes = bytes(kind);
+        used += bytes;
+        usedIn[block >>> shift] += bytes;
+        return block;
+    }
+
+    private int find(int kind) {
         latest = kind;
         var units = units(kind);
         sinceJoin += units;
@@ -141,7 +164,7 @@ final class Blocks {
         var all = (long) count * chunkUnits;
         if (larger == 0 && free.units() >= all / 4 && sinceJoin >= all / 16) {
             sinceJoin = 0;
-            return free.join(count) ? free.larger(kind - 1) : 0;
+            return free.join(present.length()) ? free.larger(kind - 1) : 0;
         }
         return larger;
     }
@@ -149,26 +172,89 @@ final class Blocks {
     /// Further blocks are likely to have the size of the first. A chunk is shorter if they would
     /// leave much of it unused.
     private void addChunk(int firstUnits) {
-        var index = count;
+        var index = present.nextClearBit(0);
         Invariant.check(index < 1 << Integer.SIZE - shift, "%d chunks are all there can be", index);
         if (index == chunks.length) {
-            chunks = Arrays.copyOf(chunks, Math.max(4, index * 2));
+            var more = Arrays.copyOf(chunks, Math.max(4, index * 2));
+            Arrays.fill(more, index, more.length, NONE);
+            chunks = more;
+            usedIn = Arrays.copyOf(usedIn, more.length);
         }
         var rest = chunkUnits % firstUnits;
         var units = rest > chunkUnits / 64 ? chunkUnits - rest : chunkUnits;
-        chunks[index] = layout.chunk(units * UNIT);
-        taken += (long) units * UNIT;
+        var chunk = obtain(units * UNIT);
+        VarHandle.releaseFence(); // a reader with an outdated address may meet the chunk at once
+        chunks[index] = chunk;
+        present.set(index);
+        count++;
+        taken += chunk.limit();
         next = index << shift;
-        end = next + units;
+        end = next + chunk.limit() / UNIT;
         next += index == 0 ? 1 : 0;
-        count = index + 1;
+    }
+
+    private ByteBuffer obtain(int bytes) {
+        while (!released.isEmpty()) {
+            var chunk = released.removeLast().get();
+            if (chunk != null) {
+                return chunk;
+            }
+        }
+        return layout.chunk(bytes);
+    }
+
+    /// The numbers of all chunks.
+    IntStream numbers() {
+        return present.stream();
+    }
+
+    int sizeOf(int number) {
+        return chunks[number].limit();
+    }
+
+    int usedIn(int number) {
+        return usedIn[number];
+    }
+
+    /// Whether new blocks are still cut from the end of a chunk.
+    boolean isFilling(int number) {
+        return next != end && next >>> shift == number;
+    }
+
+    /// Closes a chunk. Its free blocks may be given out until [FreeBlocks#sweep] has finished.
+    void close(int number) {
+        if (isFilling(number)) {
+            next = end;
+        }
+        free.close(number);
+    }
+
+    /// Releases a closed chunk that is empty and swept.
+    void release(int number) {
+        freed.release(); // drops its last blocks
+        released.add(new WeakReference<>(chunks[number]));
+        taken -= sizeOf(number);
+        chunks[number] = NONE;
+        present.clear(number);
+        count--;
+        free.reopen(number);
+    }
+
+    /// Bytes of the released chunks that wait for the garbage collector.
+    long uncollected() {
+        while (!released.isEmpty() && released.getFirst().refersTo(null)) {
+            released.removeFirst();
+        }
+        return (long) released.size() * layout.chunkBytes();
     }
 
     void free(int address, int kind) {
-        used -= bytes(kind);
+        var bytes = bytes(kind);
+        used -= bytes;
+        usedIn[address >>> shift] -= bytes;
         if (layout.poisons()) {
-            for (var at = 0; at < bytes(kind); at += UNIT) {
-                chunk(address).putLong(offset(address) + at, 0xDDDD_DDDD_DDDD_DDDDL);
+            for (var at = 0; at < bytes; at += UNIT) {
+                chunk(address).putLong(offset(address) + at, POISON);
             }
         }
         freed.add(address, kind);
@@ -188,11 +274,11 @@ final class Blocks {
         return (address & chunkUnits - 1) * UNIT;
     }
 
-    /// Whether a record may begin at this address. A reader checks it, because it may have read the
-    /// address from reused memory.
-    boolean has(int address) {
-        return address != 0
-                && address >>> shift < count
-                && offset(address) < chunk(address).limit() - UNIT;
+    /// The chunk of an address at which a record may begin, or null. For a reader whose address
+    /// may be outdated: it must ask only once, because the chunk may be released at any time.
+    @Nullable ByteBuffer chunkIfAny(int address) {
+        var all = chunks;
+        var chunk = address != 0 && address >>> shift < all.length ? all[address >>> shift] : NONE;
+        return offset(address) < chunk.limit() - UNIT ? chunk : null;
     }
 }

@@ -29,6 +29,14 @@ final class FreeBlocks {
     /// The chunk at which the next call of [#join] begins to choose.
     private int following;
 
+    /// The chunks whose blocks are dropped instead of listed.
+    private final BitSet closed = new BitSet();
+
+    /// The position of [#sweep], which moves downwards. No block above it is in a closed chunk.
+    private int sweptKind;
+
+    private int sweptIndex;
+
     /// @param chunkUnits the units of a chunk, a power of two
     FreeBlocks(int chunkUnits) {
         this.chunkUnits = chunkUnits;
@@ -75,7 +83,55 @@ final class FreeBlocks {
         return 0;
     }
 
+    void close(int chunk) {
+        closed.set(chunk);
+        sweptKind = Blocks.KINDS - 1;
+        sweptIndex = Integer.MAX_VALUE;
+    }
+
+    void reopen(int chunk) {
+        closed.clear(chunk);
+    }
+
+    boolean isClosed(int chunk) {
+        return closed.get(chunk);
+    }
+
+    boolean isInClosedChunk(int address) {
+        return closed.get(address >>> shift);
+    }
+
+    boolean isSwept() {
+        return sweptKind == 0;
+    }
+
+    /// Drops listed blocks of closed chunks.
+    ///
+    /// @param most maximum number of blocks to examine
+    void sweep(int most) {
+        var left = most;
+        for (; sweptKind > 0; sweptKind--) {
+            var listed = blocks[sweptKind];
+            for (sweptIndex = Math.min(sweptIndex, counts[sweptKind]); sweptIndex > 0; ) {
+                if (left-- == 0) {
+                    return;
+                }
+                sweptIndex--;
+                if (isInClosedChunk(listed[sweptIndex])) {
+                    listed[sweptIndex] = take(sweptKind);
+                }
+            }
+            if (counts[sweptKind] < listed.length / 4) {
+                blocks[sweptKind] = Arrays.copyOf(listed, counts[sweptKind]);
+            }
+            sweptIndex = Integer.MAX_VALUE;
+        }
+    }
+
     void put(int address, int kind) {
+        if (isInClosedChunk(address)) {
+            return;
+        }
         if (counts[kind] == blocks[kind].length) {
             blocks[kind] = Arrays.copyOf(blocks[kind], Math.max(16, counts[kind] * 2));
         }

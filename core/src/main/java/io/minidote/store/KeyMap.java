@@ -137,9 +137,6 @@ public interface KeyMap<V extends Weighed> extends Weighed {
     /// @param owner the only party that will change it in place
     static <V extends Weighed> KeyMap<V> arrange(
             KeyMap<V> content, Object owner, Form<V> form, Layout layout) {
-        if (content instanceof TableView<V> view) {
-            return view.fitted(owner);
-        }
         return content instanceof ValueMap<V> && content.size() >= layout.tableFrom()
                 ? Table.of(content, owner, form, layout).build()
                 : content;

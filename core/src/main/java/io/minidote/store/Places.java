@@ -19,7 +19,7 @@ final class Places {
 
     private static final int BITS = 9;
 
-    private static final int SEGMENTS = 1 << BITS;
+    static final int SEGMENTS = 1 << BITS;
 
     /// Marks a place that has no record any more.
     static final int DEAD = -1;
@@ -121,6 +121,21 @@ final class Places {
             dead[segment]--;
         }
         SLOT.setRelease(slots, index, (long) place << 32 | Integer.toUnsignedLong(record));
+    }
+
+    /// Replaces the newest records of one segment.
+    ///
+    /// @return the number of its slots
+    int replaceAll(int segment, IntUnaryOperator replacement) {
+        var slots = segments[segment];
+        for (var i = 1; i < slots.length; i++) {
+            var old = (int) slots[i];
+            var record = old == 0 || old == DEAD ? old : replacement.applyAsInt(old);
+            if (record != old) {
+                SLOT.setRelease(slots, i, (long) placeOf(slots[i]) << 32 | Integer.toUnsignedLong(record));
+            }
+        }
+        return slots.length;
     }
 
     /// Removes a place that has a record.

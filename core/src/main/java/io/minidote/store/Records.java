@@ -41,10 +41,15 @@ final class Records {
     /// There is no value; the record has its place instead.
     static final int GONE = 4;
 
+    /// Not a record: the result if a reader has met freed memory.
+    static final int LOST = -1;
+
     final Blocks blocks;
+    private final boolean checksPlaces;
 
     Records(Layout layout) {
         blocks = new Blocks(layout);
+checksPlaces = layout.poisons();
     }
 
     /// A copy of a record's header. An update needs most of its parts, and each access to a chunk
@@ -92,11 +97,46 @@ final class Records {
     }
 
     private long first(int record) {
-        return blocks.chunk(record).getLong(blocks.offset(record));
+        return inUse(blocks.chunk(record).getLong(blocks.offset(record)));
     }
 
     private long second(int record) {
-        return blocks.chunk(record).getLong(blocks.offset(record) + Long.BYTES);
+        return inUse(blocks.chunk(record).getLong(blocks.offset(record) + Long.BYTES));
+    }
+
+    private static long inUse(long header) {
+        if (header == Blocks.POISON) {
+throw new IllegalStateException("a freed record was read");
+}
+        return header;
+    }
+
+    /// One step of a reader through the records of a place. The address may be outdated.
+    ///
+    /// @return the record itself if `version` covers it; otherwise the previous one, or [#LOST]
+    int follow(int record, int place, long version) {
+        var chunk = blocks.chunkIfAny(record);
+        var at = blocks.offset(record);
+        if (chunk == null || checksPlaces && !hasPlace(chunk, at, place)) {
+            return LOST;
+        }
+        if (chunk.getLong(at) >>> 16 <= version) {
+            return record;
+        }
+        var previous = (int) (chunk.getLong(at + Long.BYTES) >>> 32);
+        return previous == record ? LOST : previous;
+    }
+
+    /// False for a block that is poisoned, or that another place uses by now.
+    private static boolean hasPlace(ByteBuffer chunk, int at, int place) {
+        var keyLength = (int) chunk.getLong(at + Long.BYTES) >>> 16;
+        var room = chunk.limit() - at - HEADER;
+        return switch ((int) chunk.getLong(at) & 0xFF) {
+            case BYTES, BOXED -> keyLength <= room && Places.place(Bytes.from(chunk, at + HEADER, keyLength)) == place;
+            case GONE -> Integer.BYTES <= room && chunk.getInt(at + HEADER) == place;
+            case SEVERAL -> true;
+            default -> false;
+        };
     }
 
     private void setSecond(int record, long value) {
@@ -117,8 +157,9 @@ final class Records {
         var count = 0;
         for (var i = 0; i < length; i++) {
             var record = records[i];
-            if (blocks.has(record)) {
-                chunks[count] = blocks.chunk(record);
+            var chunk = blocks.chunkIfAny(record);
+            if (chunk != null) {
+                chunks[count] = chunk;
                 records[count] = Math.min(blocks.offset(record), chunks[count].limit() - 1 - span);
                 count++;
             }
@@ -223,6 +264,17 @@ final class Records {
     int create(long version, int form, int previous, Bytes key, int number) {
         var record = begin(version, form, previous, key, Integer.BYTES);
         blocks.chunk(record).putInt(valueAt(record), number);
+        return record;
+    }
+
+    /// A record with the same content, which replaces the original from `version` on.
+    int copy(int original, long version) {
+        var record = blocks.allocate(kind(original));
+        var chunk = blocks.chunk(record);
+        var at = blocks.offset(record);
+        chunk.put(at, blocks.chunk(original), blocks.offset(original), HEADER + keyLength(original) + valueLength(original));
+        chunk.putLong(at, version << 16 | first(original) & 0xFFFF);
+        setPrevious(record, original);
         return record;
     }
 

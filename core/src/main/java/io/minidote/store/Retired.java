@@ -90,6 +90,11 @@ final class Retired {
         allBytes += bytes(kindAndFlags);
     }
 
+    /// Whether the latest record was replaced in this version.
+    boolean hasAnyOf(long version) {
+        return !replaced.isEmpty() && until(replaced.get(replaced.size() - REPLACED_NUMBERS + 1)) == version;
+    }
+
     long allBytes() {
         return allBytes;
     }
@@ -133,7 +138,8 @@ final class Retired {
     ///
     /// @param most maximum number of records to examine, so that no batch has to wait for long
     /// @param version of the current batch
-    void reclaim(int most, long version) {
+    /// @return whether it has reached `most`
+    boolean reclaim(int most, long version) {
         if (views.look() && !unlinked.isEmpty()) {
             reuses++;
             VarHandle.fullFence();
@@ -157,6 +163,7 @@ final class Retired {
             examine(replaced.get(0), replaced.get(1), replaced.get(NUMBERS), version);
             replaced.drop(REPLACED_NUMBERS);
         }
+        return left < 0;
     }
 
     /// Loads the records that [#examine] will examine next, all at once.

@@ -31,13 +31,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     /// Bytes that may wait for a collection before it is requested.
     private static final long MUCH = 16 << 20;
 
-    /// A table that has lost most of its content is replaced if it had this many chunks of it, and
-    /// if the rest is so small that the copy delays no update for long.
-    private static final int WORTH_CHUNKS = 32;
-
-    private static final int MOST_COPIED_CHUNKS = 64;
-    private static final int MOST_COPIED_KEYS = 16_384;
-
     private final Layout layout;
     private final Object owner;
     private final Form<V> form;
@@ -48,6 +41,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     private final Views views = new Views();
     private final Retired retired;
     private final TableReader<V> reader;
+    private final Compaction compaction;
 
     /// The current value as bytes.
     private final CausalWriter value = new CausalWriter(replicas);
@@ -61,12 +55,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     private long recordWeight;
 
     private long objectWeight;
-
-    private int greatestSize;
-    private long greatestRecordWeight;
-
-    /// The table that this one has replaced, until its memory is collected.
-    private WeakReference<Table<V>> predecessor = new WeakReference<>(null);
 
     /// Number of changes since the last [#build].
     private int changes;
@@ -101,8 +89,8 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         records = new Records(layout);
         retired = new Retired(records, places, views);
         reader = new TableReader<>(form, replicas, records, places, retired);
-        built = new TableView<>(this, 0, boxes.build(), 0, 0);
-        views.add(built, 0); // also a reader of the empty table needs its version
+        compaction = new Compaction(records, places, retired, layout);
+        built = new TableView<>(this, views.add(0), boxes.build(), 0, 0);
     }
 
     /// @param owner the only party that changes the table: others edit copies
@@ -115,23 +103,6 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
 
     boolean isOwned(Object editor, TableView<V> view) {
         return editor == owner && view == built;
-    }
-
-    /// A table never returns chunks. So one that has lost most of its keys is replaced by a copy.
-    /// Values that stay objects take no chunks, and are not copied.
-    ///
-    /// @return the view itself, or that of the copy
-    TableView<V> fitted(Object editor, TableView<V> view) {
-        var chunk = (long) layout.chunkBytes();
-        if (!isOwned(editor, view)
-                || greatestRecordWeight < WORTH_CHUNKS * chunk
-                || size > Math.min(greatestSize / 4, MOST_COPIED_KEYS)
-                || recordWeight > Math.min(greatestRecordWeight / 4, MOST_COPIED_CHUNKS * chunk)) {
-            return view;
-        }
-        var copy = of(view, owner, form, layout);
-        copy.predecessor = new WeakReference<>(this);
-        return copy.build();
     }
 
     TableReader<V> reader() {
@@ -346,15 +317,11 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
     public TableView<V> build() {
         hasViews = true;
         if (changes > 0) {
-            built = new TableView<>(this, version, boxes.build(), size, weight());
-            views.add(built, version);
+            built = new TableView<>(this, views.add(version), boxes.build(), size, weight());
             version++;
             retired.reclaim(2 * changes + 64, version);
-            greatestSize = Math.max(greatestSize, size);
-            greatestRecordWeight = Math.max(greatestRecordWeight, recordWeight);
             if (retired.keptBytes() > MUCH + weight() / 4
-                    || retired.suspectsPins()
-                    || !predecessor.refersTo(null)) {
+                    || retired.suspectsPins()) {
                 layout.wantsCollection().run();
             }
             changes = 0;
@@ -370,22 +337,54 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         return toldOldBytes - before;
     }
 
+    long freeBytes() {
+        return records.blocks.taken() - records.blocks.used();
+    }
+
     long oldBytes() {
         return retired.allBytes();
     }
 
     /// Frees replaced records between two versions.
-    void reclaim(int most) {
-        if (changes == 0) {
-            retired.reclaim(most, version);
-            isLocated = false;
+    ///
+    /// @return whether further ones may be ready
+    boolean reclaim(int most) {
+        isLocated = false;
+        return changes == 0 && retired.reclaim(most, version);
+    }
+
+    Compaction compaction() {
+        return compaction;
+    }
+
+    /// Takes a step of the compaction between two versions. Moved records and removed places make a version of their
+    /// own, to which the newest view advances. So a table without updates can free their blocks.
+    ///
+    /// @return whether there was work
+    boolean compact() {
+        if (changes > 0) {
+            return false;
         }
+        var hasWorked = compaction.step(version);
+        if (retired.hasAnyOf(version)) {
+            built.renew(views.add(version));
+            version++;
+            isLocated = false;
+            return true;
+        }
+        return hasWorked;
     }
 
     /// See [Tables#dropOldVersions].
     void dropOldVersions() {
-        views.keepOnly(built.version());
-        reclaim(Integer.MAX_VALUE);
+        do {
+            views.keepOnly(built.version());
+            reclaim(Integer.MAX_VALUE);
+            compaction.requestIfSparse();
+        } while (compact());
+        if (records.blocks.uncollected() > MUCH) {
+            layout.wantsCollection().run();
+        }
     }
 
     // --- for tests

@@ -14,9 +14,6 @@ import java.util.function.Predicate;
 /// Reads the records of a [Table] as of a version, on any thread and without a lock.
 final class TableReader<V extends Weighed> {
 
-    /// Not a record: the result if a reader has met reused memory.
-    private static final int LOST = -1;
-
     private final Form<V> form;
     private final ReplicaNumbers replicas;
     private final Records records;
@@ -49,24 +46,27 @@ final class TableReader<V extends Weighed> {
     private int asOf(int place, long version) {
         while (true) {
             var reuses = retired.reuses();
-            var record = trace(places.find(place), version, reuses);
+            var record = trace(place, version, reuses);
             VarHandle.acquireFence();
             if (reuses == retired.reuses()) {
-                Invariant.check(record != LOST, "a record of version %s was freed", version);
+                Invariant.check(record != Records.LOST, "a record of version %s was freed", version);
                 return record;
             }
         }
     }
 
-    /// @return [#LOST] if the search passed through memory that was reused in the meantime
-    private int trace(int newest, long version, long reuses) {
-        for (var record = newest; record != 0; record = records.previous(record)) {
-            if (!records.blocks.has(record) || reuses != retired.reuses()) {
-                return LOST;
-            }
-            if (records.version(record) <= version) {
+    /// @return [Records#LOST] if the search passed through memory that was reused in the meantime
+    private int trace(int place, long version, long reuses) {
+        var record = places.find(place);
+        while (record != 0) {
+            var next = records.follow(record, place, version);
+            if (next == record) {
                 return record;
             }
+            if (next == Records.LOST || reuses != retired.reuses()) {
+                return Records.LOST;
+            }
+            record = next;
         }
         return 0;
     }

@@ -11,11 +11,11 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /// One version of a [Table]. While it is reachable, its content stays in memory: see [Views]. So
-/// each method keeps the view reachable until it has finished reading.
+/// each method keeps its lease reachable until it has finished reading.
 final class TableView<V extends Weighed> implements KeyMap<V> {
 
     private final Table<V> table;
-    private final long version;
+    private volatile Views.Lease lease;
     private final Boxes.Version boxes;
     private final int size;
 
@@ -24,18 +24,18 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
 
     private final long weight;
 
-    TableView(Table<V> table, long version, Boxes.Version boxes, int size, long weight) {
+    TableView(Table<V> table, Views.Lease lease, Boxes.Version boxes, int size, long weight) {
         this.table = table;
-        this.version = version;
+        this.lease = lease;
         this.boxes = boxes;
         this.size = size;
         replicas = table.numbers().size();
         this.weight = weight;
     }
 
-    /// See [Table#fitted].
-    TableView<V> fitted(Object owner) {
-        return table.fitted(owner, this);
+    /// Continues with a later version that has the same content in other blocks.
+    void renew(Views.Lease later) {
+        lease = later;
     }
 
     Table<V> table() {
@@ -43,15 +43,16 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
     }
 
     long version() {
-        return version;
+        return lease.version();
     }
 
     @Override
     public Optional<V> find(Bytes key) {
+        var held = lease;
         try {
-            return table.reader().find(key, version, boxes);
+            return table.reader().find(key, held.version(), boxes);
         } finally {
-            Reference.reachabilityFence(this);
+            Reference.reachabilityFence(held);
         }
     }
 
@@ -71,10 +72,11 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
 
     @Override
     public boolean isUsed(int place) {
+        var held = lease;
         try {
-            return table.reader().isUsed(place, version);
+            return table.reader().isUsed(place, held.version());
         } finally {
-            Reference.reachabilityFence(this);
+            Reference.reachabilityFence(held);
         }
     }
 
@@ -94,37 +96,41 @@ final class TableView<V extends Weighed> implements KeyMap<V> {
             int count,
             Predicate<Bytes> wanted,
             BiConsumer<? super Bytes, ? super V> action) {
+        var held = lease;
         try {
-            return table.reader().walk(version, boxes, place, count, wanted, action);
+            return table.reader().walk(held.version(), boxes, place, count, wanted, action);
         } finally {
-            Reference.reachabilityFence(this);
+            Reference.reachabilityFence(held);
         }
     }
 
     @Override
     public void forEachUnmarked(BiConsumer<? super Bytes, ? super V> action) {
+        var held = lease;
         try {
-            table.reader().forEachUnmarked(version, boxes, action);
+            table.reader().forEachUnmarked(held.version(), boxes, action);
         } finally {
-            Reference.reachabilityFence(this);
+            Reference.reachabilityFence(held);
         }
     }
 
     @Override
     public void forEachEnd(int mark, PlaceAction action) {
+        var held = lease;
         try {
-            table.reader().forEachEnd(version, mark, action);
+            table.reader().forEachEnd(held.version(), mark, action);
         } finally {
-            Reference.reachabilityFence(this);
+            Reference.reachabilityFence(held);
         }
     }
 
     @Override
     public void send(Sink<V> sink) {
+        var held = lease;
         try {
-            table.reader().send(version, boxes, sink);
+            table.reader().send(held.version(), boxes, sink);
         } finally {
-            Reference.reachabilityFence(this);
+            Reference.reachabilityFence(held);
         }
     }
 

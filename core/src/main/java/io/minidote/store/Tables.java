@@ -8,10 +8,13 @@ import java.util.TreeMap;
 /// thread may use it.
 public final class Tables {
 
-    /// Maximum number of records of a table that one [#reclaim] examines.
-    private static final int AT_A_TIME = 1 << 16;
+    /// Maximum number of records of a table that one [#step] examines.
+    private static final int AT_A_TIME = 1 << 12;
 
-    private final Map<Bytes, Table<?>> byBucket = new TreeMap<>();
+    private final NavigableMap<Bytes, Table<?>> byBucket = new TreeMap<>();
+
+    /// The bucket of the latest step. The tables take turns.
+    private Bytes latest = Bytes.EMPTY;
 
     /// Notes the newest content of a bucket.
     public void note(Bytes bucket, KeyMap<?> content) {
@@ -31,14 +34,51 @@ public final class Tables {
         return bytes;
     }
 
-    /// Frees records whose views the garbage collector has found gone. Otherwise only the updates
-    /// of a table do so.
-    public void reclaim() {
-        byBucket.values().forEach(table -> table.reclaim(AT_A_TIME));
+    /// Bytes of all chunks that the newest versions and the old ones leave free.
+    public long freeBytes() {
+        return byBucket.values().stream().mapToLong(Table::freeBytes).sum();
     }
 
-    /// Frees replaced records without a garbage collection. No view but the newest may be read
-    /// afterwards.
+    /// Bytes of compacted chunks that wait for garbage collections.
+    public long returningBytes() {
+        return byBucket.values().stream().mapToLong(table -> table.compaction().returning()).sum();
+    }
+
+    /// Requests the compaction of the tables that have stayed sparse since the previous call.
+    public void review() {
+        byBucket.values().forEach(table -> table.compaction().review());
+    }
+
+    /// Requests the compaction of all tables with free memory.
+    public void requestAll() {
+        byBucket.values().forEach(table -> table.compaction().requestAll());
+    }
+
+    /// For tests: the next steps move every record.
+    public void moveAll() {
+        byBucket.values().forEach(table -> table.compaction().closeAll());
+    }
+
+    /// Works for about a millisecond on one table. It frees records whose views the garbage
+    /// collector has found gone, or continues a compaction. The content of no view changes.
+    ///
+    /// @return whether there was work
+    public boolean step() {
+        return step(byBucket.tailMap(latest, false)) || step(byBucket.headMap(latest, true));
+    }
+
+    private boolean step(Map<Bytes, Table<?>> some) {
+        for (var each : some.entrySet()) {
+            if (each.getValue().reclaim(AT_A_TIME) || each.getValue().compact()) {
+                latest = each.getKey();
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// Frees replaced records without a garbage collection, and compacts sparse tables. No read may
+    /// be in progress, and no view but the newest may be read afterwards.
     public void dropOldVersions() {
         byBucket.values().forEach(Table::dropOldVersions);
     }

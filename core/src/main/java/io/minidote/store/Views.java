@@ -7,18 +7,21 @@ import java.util.List;
 
 /// The versions of a [Table] that may still be read.
 ///
-/// Readers do not report when they have finished. A version may be read as long as its view is
+/// Readers do not report when they have finished. A version may be read as long as its [Lease] is
 /// reachable, and the garbage collector knows that. So no reader can cause a record to be freed too
 /// early, and no reader has to close anything. The drawback is that the end of a view is noticed
 /// only at the next collection.
 final class Views {
 
+    /// The right to read a version. Its view holds it, and so does each read in progress.
+    record Lease(long version) {}
+
     private static final class Held extends WeakReference<Object> {
         final long version;
 
-        Held(Object view, long version) {
-            super(view);
-            this.version = version;
+        Held(Lease lease) {
+            super(lease);
+            version = lease.version();
         }
 
         boolean isGone() {
@@ -38,16 +41,19 @@ final class Views {
     /// Versions that outlived a collection in which a later one was gone: few, in ascending order.
     private long[] pinned = {};
 
-    /// Adds a view that is about to be handed to readers.
-    void add(Object view, long version) {
-        held.add(new Held(view, version));
+    /// Adds a version that is about to be handed to readers.
+    Lease add(long version) {
+        var lease = new Lease(version);
+        held.add(new Held(lease));
+        return lease;
     }
 
     /// Finds the views that are gone, if there was a collection.
     ///
     /// @return whether there was one
     boolean look() {
-        if (!canary.refersTo(null)) {
+        // A marking clears the canary at its begin, but old views only at its end.
+        if (!canary.refersTo(null) && (held.isEmpty() || !held.getFirst().isGone())) {
             return false;
         }
         canary = new WeakReference<>(new Object());

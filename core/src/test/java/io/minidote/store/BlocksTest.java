@@ -30,8 +30,29 @@ class BlocksTest {
     @ValueSource(ints = {300, 20_000})
     void noRecordBeginsAtTheEndOfAChunk(int bytes) {
         var end = blocks.chunk(blocks.allocate(Blocks.kind(bytes))).limit() / Blocks.UNIT;
-        assertThat(blocks.has(end - 2)).isTrue();
-        assertThat(blocks.has(end - 1)).isFalse();
-        assertThat(blocks.has(end)).isFalse();
+        assertThat(blocks.chunkIfAny(end - 2)).isNotNull();
+        assertThat(blocks.chunkIfAny(end - 1)).isNull();
+        assertThat(blocks.chunkIfAny(end)).isNull();
+    }
+
+    /// Blocks are taken and freed between the steps of the sweep.
+    @Test
+    void sweepLeavesNoBlockOfAClosedChunk() {
+        var free = new FreeBlocks(1 << 10);
+        var random = new Random(1);
+        IntStream.range(1, 1_000).forEach(i -> free.put(i * 7 % 1_000 * 4, 3 + i % 2));
+        free.close(1);
+        while (!free.isSwept()) {
+            free.sweep(5);
+            var kind = 3 + random.nextInt(2);
+            free.put(free.take(kind), kind);
+        }
+        var left = new ArrayList<Integer>();
+        for (var kind = 3; kind <= 4; kind++) {
+            while (free.has(kind)) {
+                left.add(free.take(kind));
+            }
+        }
+        assertThat(left).hasSize(999 - 256).doesNotHaveDuplicates().noneMatch(free::isInClosedChunk);
     }
 }

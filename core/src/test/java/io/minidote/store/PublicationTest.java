@@ -16,7 +16,7 @@ class PublicationTest {
         assertThat(
                         List.of(
                                 Blocks.class.getDeclaredField("chunks"),
-                                Blocks.class.getDeclaredField("count"),
+                                TableView.class.getDeclaredField("lease"),
                                 ReplicaNumbers.class.getDeclaredField("replicas"),
                                 Retired.class.getDeclaredField("reuses"),
                                 UnmarkedPlaces.class.getDeclaredField("places"),

@@ -53,46 +53,6 @@ class TableTest extends KeyMapContract {
     }
 
     @Test
-    void aTableThatHasLostMostKeysIsReplacedOnceByASmallOne() {
-        var requests = new AtomicInteger();
-        var layout = Layout.TINY.telling(requests::incrementAndGet);
-        var first = table(layout);
-        IntStream.range(0, 5_000).forEach(i -> first.put(Bytes.of(i), Bytes.of("value " + i)));
-        var full = first.build();
-        var tables = new ArrayList<>(List.of(first));
-        KeyMap<Bytes> view = full;
-        for (var i = 0; i < 4_990; i++) {
-            tables.getLast().remove(Bytes.of(i));
-            view = KeyMap.arrange(tables.getLast().build(), OWNER, FORM, layout);
-            if (view.edit(OWNER) instanceof Table<Bytes> next && !tables.contains(next)) {
-                tables.add(next);
-                requests.set(0);
-            }
-        }
-
-        assertThat(tables).hasSize(2);
-        assertThat(tables.getLast().taken()).isLessThan(first.taken() / 2);
-        assertThat(requests).hasPositiveValue();
-        assertThat(view.size()).isEqualTo(10);
-        assertThat(view.find(Bytes.of(4_999))).contains(Bytes.of("value 4999"));
-        assertThat(full.find(Bytes.of(0))).contains(Bytes.of("value 0"));
-    }
-
-    @Test
-    void aLargeObjectDoesNotKeepTheChunksOfRemovedKeys() {
-        var first = table(Layout.TINY);
-        IntStream.range(0, 5_000).forEach(i -> first.put(Bytes.of(i), Bytes.of("value " + i)));
-        first.put(Bytes.of("large"), Bytes.of("o".repeat(1 << 20)));
-        var _ = first.build();
-        IntStream.range(0, 5_000).forEach(i -> first.remove(Bytes.of(i)));
-
-        var view = KeyMap.arrange(first.build(), OWNER, FORM, Layout.TINY);
-
-        assertThat(((Table<Bytes>) view.edit(OWNER)).taken()).isLessThan(first.taken() / 2);
-        assertThat(view.weight()).isEqualTo(first.weight());
-    }
-
-    @Test
     void missingKeysCanBeFetched() {
         var table = table(Layout.TINY);
         table.put(Bytes.of("a"), Bytes.of("1"));
@@ -269,6 +229,10 @@ class TableTest extends KeyMapContract {
                 table.put(Bytes.of(key + 1), value);
             }
             newest.set(table.build());
+            if (batch % 200 == 0) {
+                table.compaction().closeAll();
+            }
+            table.compact();
             if (batch % 5_000 == 0) {
                 System.gc();
             }

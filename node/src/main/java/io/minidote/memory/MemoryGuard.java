@@ -46,10 +46,11 @@ public final class MemoryGuard {
     private volatile boolean isScarce;
     private volatile boolean isExhausted;
     private volatile boolean isHeapTight;
+    private volatile boolean needsRoom;
     private volatile long pausedAt;
     private long pausedNanos;
 
-    private Data data = new Data(0, 0, false);
+    private Data data = new Data(0, 0, 0, 0, false);
     private volatile boolean isMerging;
 
     private boolean clientReads;
@@ -60,9 +61,12 @@ public final class MemoryGuard {
 
     private long toleratedLack;
 
-    /// The begin of the pause or the end of its last reader, and the collections since then.
+    /// The begin of the pause, the end of its last reader, or the latest shrinking of the tables.
     private long hopefulAt;
 
+    private long tablesThen;
+
+    /// The collections since then.
     private int collections;
 
     /// The size of the largest recent update, and its time.
@@ -83,8 +87,10 @@ public final class MemoryGuard {
     ///
     /// @param weight of the data
     /// @param old the bytes of replaced records in tables
+    /// @param free the bytes of free blocks in tables
+    /// @param returning the bytes of tables that collections will return to the system
     /// @param hasReader whether a snapshot, a state transfer or a transaction keeps old versions
-    public record Data(long weight, long old, boolean hasReader) {}
+    public record Data(long weight, long old, long free, long returning, boolean hasReader) {}
 
     /// Reports the begin or the end of a merge in place.
     public void reportMerge(boolean isRunning) {
@@ -148,7 +154,8 @@ public final class MemoryGuard {
         var lack = Math.max(needed, measured.heap() - plan.margin() / 2) - ceiling;
         var old = data.old();
 
-        if (!isPaused || hasReader()) {
+        if (!isPaused || hasReader() || measured.tables() < tablesThen - MIB) {
+tablesThen = measured.tables();
             hopefulAt = now;
             collections = 0;
         } else if (collections >= COLLECTIONS && now - hopefulAt >= FUTILE_NANOS) {
@@ -164,7 +171,8 @@ public final class MemoryGuard {
         // A pause ends only with some room, or the next one would begin at once.
         var spare = isPaused && needed + free / 4 > ceiling + toleratedLack;
         pause(old - toleratedOld > oldRoom || lack > toleratedLack || spare, now);
-        isScarce = isPaused || old - toleratedOld > oldRoom / 2;
+        needsRoom = needed + 2 * free > ceiling;
+        isScarce = isPaused || old - toleratedOld > oldRoom / 2 || needsRoom && data.returning() > free / 8;
         // The budget has a margin above the ceiling, but the JVM's limit has none.
         var mostContent = Math.min(ceiling, measured.largestHeap() - free);
         isExhausted = isFull && measured.content() > mostContent;
@@ -220,6 +228,11 @@ public final class MemoryGuard {
     /// Whether readers should hurry, and garbage should be collected.
     public boolean isScarce() {
         return isScarce;
+    }
+
+    /// Whether tables should return their free memory, before updates have to wait for it.
+    public boolean needsRoom() {
+        return needsRoom;
     }
 
     /// Whether the garbage between live objects must be freed, too.

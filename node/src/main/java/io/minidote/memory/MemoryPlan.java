@@ -73,7 +73,7 @@ public record MemoryPlan(long total, long base, long data) {
         return 112 * MIB + heap / 32;
     }
 
-    /// The room for replaced records in tables. A table keeps its memory, so the room for
+    /// The room for replaced records in tables. The room for
     /// `memory.max` and for the work in the heap is not available to them.
     public long oldVersions(long memoryMax) {
         var work = 96 * MIB + budget() / 12;

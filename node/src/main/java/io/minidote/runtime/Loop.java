@@ -210,7 +210,7 @@ public final class Loop implements Runnable {
     private boolean mayRest() {
         return !pacing.defersMessages(System.nanoTime())
                 && !node.strong.group().isRunning()
-                && !node.options.memory().isScarce()
+                && turns.memory.mayRest()
                 && node.incarnation().replica().isIdle(REST);
     }
 

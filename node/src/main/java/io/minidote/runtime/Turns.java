@@ -58,8 +58,7 @@ final class Turns {
     final StatusReader statusReader;
     final PeerCapacities capacities;
     private final PeerSender sender;
-    private final MemoryReporter memory;
-
+    final MemoryReporter memory;
     private final LongTurns longTurns = new LongTurns(LOG::warn);
 
     /// How far the cluster's time is ahead of this machine's clock.

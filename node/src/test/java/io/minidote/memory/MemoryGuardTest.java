@@ -24,7 +24,7 @@ class MemoryGuardTest {
     }
 
     private void old(long old, boolean isSaving) {
-        guard.reportData(new MemoryGuard.Data(100 << 20, old << 20, isSaving), now);
+        guard.reportData(new MemoryGuard.Data(100 << 20, old << 20, 0, 0, isSaving), now);
     }
 
     private void collectFor(int seconds) {
@@ -113,5 +113,16 @@ class MemoryGuardTest {
         collectFor(3);
         assertThat(guard.announce(31 << 20, now)).isFalse();
         assertThat(guard.announce(2 << 20, now)).isTrue();
+    }
+
+    @Test
+    void processIsNotFullWhileItsTablesShrink() {
+        for (var tables = 250; tables > 150; tables -= 20) {
+            process(150, tables);
+            assertThat(guard.needsRoom()).isTrue();
+            assertThat(guard.awaitsCollection()).isTrue();
+            collectFor(3);
+        }
+        assertThat(dataLimit).isEqualTo(Long.MAX_VALUE);
     }
 }

@@ -49,6 +49,9 @@ final class RunningNode {
     static final int CHUNK_BYTES = 512;
     private static final int CAPTURE_EVERY = 10;
 
+    /// All records of tables move once in this number of ticks.
+    private static final int MOVE_EVERY = 64;
+
     /// The room that a replica reserves in the log beside the bytes of a frame.
     private static final int FRAME_OVERHEAD = 192;
 
@@ -101,6 +104,7 @@ final class RunningNode {
     private long evicted;
 
     private boolean wakeScheduled;
+    private int ticks;
     private boolean syncScheduled;
 
     /// The number of actions until it crashes; negative for never.
@@ -301,6 +305,7 @@ final class RunningNode {
             require(new CopyRule(copyRule.site(), 1, 1, copyRule.timeout()));
         }
         schedule();
+        moveRecords();
         if (chance.percent(20)) {
             prepareSpare();
         }
@@ -308,6 +313,15 @@ final class RunningNode {
             captured = log.appended();
             take(new Input.Capture());
         }
+    }
+
+    /// Compacts the tables again and again, under all readers of the run.
+    private void moveRecords() {
+        var tables = published.objects().tables();
+        if (++ticks % MOVE_EVERY == 0) {
+            tables.moveAll();
+        }
+        tables.step();
     }
 
     /// Prepares the next segment of the log, if the disk has room for it.
