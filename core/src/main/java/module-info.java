@@ -19,6 +19,12 @@ module io.minidote.core {
             io.minidote.node,
             io.minidote.sim,
             io.minidote.storage;
+    exports io.minidote.budget to
+            io.minidote.cli,
+            io.minidote.doors,
+            io.minidote.http,
+            io.minidote.node,
+            io.minidote.search;
     exports io.minidote.comparison to
             io.minidote.http,
             io.minidote.node,

@@ -1,6 +1,7 @@
 package io.minidote.replica;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.MemoryBudget;
 import io.minidote.crdt.Elements;
 import java.util.List;
 
@@ -58,6 +59,6 @@ public final class ChangeSize {
 
     /// An estimate of the heap that the writer needs for the changes.
     public long heap() {
-        return PER_CHANGE * changes + HeapBudget.ELEMENT * elements + COPIES * bytes;
+        return PER_CHANGE * changes + MemoryBudget.ELEMENT * elements + COPIES * bytes;
     }
 }

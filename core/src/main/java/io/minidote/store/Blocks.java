@@ -1,8 +1,15 @@
 package io.minidote.store;
 
 import io.minidote.base.Invariant;
+import java.lang.invoke.VarHandle;
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Memory in blocks, which come from chunks of nearly one size.
 ///
@@ -274,8 +281,8 @@ final class Blocks {
         return (address & chunkUnits - 1) * UNIT;
     }
 
-    /// The chunk of an address at which a record may begin, or null. For a reader whose address
-    /// may be outdated: it must ask only once, because the chunk may be released at any time.
+    /// The chunk of an address at which a record may begin, or null. For a reader whose address may
+    /// be outdated: it must ask only once, because the chunk may be released at any time.
     @Nullable ByteBuffer chunkIfAny(int address) {
         var all = chunks;
         var chunk = address != 0 && address >>> shift < all.length ? all[address >>> shift] : NONE;

@@ -126,8 +126,8 @@ final class Compaction {
     }
 
     /// A reader may keep closed chunks for long, and their free blocks are of no use meanwhile. So
-    /// they are at most a quarter of the table, and their records a sixteenth. Empty chunks wait for
-    /// no reader.
+    /// they are at most a quarter of the table, and their records a sixteenth. Empty chunks wait
+    /// for no reader.
     private boolean beginRound() {
         var kept = Math.max(KEPT_CHUNKS * chunkBytes, blocks.taken() / 16);
         var surplus = Math.min(wanted, free() - kept);
@@ -141,7 +141,8 @@ final class Compaction {
             for (var chunk : candidates(mayCopy)) {
                 copyRoom -= blocks.usedIn(chunk);
                 chunkRoom -= blocks.usedIn(chunk) == 0 ? 0 : blocks.sizeOf(chunk);
-                if (closedBytes - before >= surplus || mayCopy && Math.min(copyRoom, chunkRoom) < 0) {
+                if (closedBytes - before >= surplus
+                        || mayCopy && Math.min(copyRoom, chunkRoom) < 0) {
                     break;
                 }
                 close(chunk);
@@ -154,7 +155,8 @@ final class Compaction {
     /// The chunks to close, the emptiest first. The end of a full chunk may leave a seventh unused.
     private int[] candidates(boolean mayCopy) {
         return blocks.numbers()
-                .filter(chunk -> blocks.usedIn(chunk) <= (mayCopy ? blocks.sizeOf(chunk) / 6 * 5 : 0))
+                .filter(chunk ->
+                        blocks.usedIn(chunk) <= (mayCopy ? blocks.sizeOf(chunk) / 6 * 5 : 0))
                 .filter(chunk -> !blocks.free.isClosed(chunk) && !blocks.isFilling(chunk))
                 .mapToLong(chunk -> (long) blocks.usedIn(chunk) << Integer.SIZE | chunk)
                 .sorted()

@@ -5,6 +5,7 @@ import io.minidote.base.PersistentMap;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
+import java.util.function.IntUnaryOperator;
 
 /// The newest record of each place: a hash table that grows without a pause.
 ///
@@ -132,7 +133,8 @@ final class Places {
             var old = (int) slots[i];
             var record = old == 0 || old == DEAD ? old : replacement.applyAsInt(old);
             if (record != old) {
-                SLOT.setRelease(slots, i, (long) placeOf(slots[i]) << 32 | Integer.toUnsignedLong(record));
+                SLOT.setRelease(
+                        slots, i, (long) placeOf(slots[i]) << 32 | Integer.toUnsignedLong(record));
             }
         }
         return slots.length;

@@ -49,7 +49,7 @@ final class Records {
 
     Records(Layout layout) {
         blocks = new Blocks(layout);
-checksPlaces = layout.poisons();
+        checksPlaces = layout.poisons();
     }
 
     /// A copy of a record's header. An update needs most of its parts, and each access to a chunk
@@ -106,8 +106,8 @@ checksPlaces = layout.poisons();
 
     private static long inUse(long header) {
         if (header == Blocks.POISON) {
-throw new IllegalStateException("a freed record was read");
-}
+            throw new IllegalStateException("a freed record was read");
+        }
         return header;
     }
 
@@ -132,7 +132,9 @@ throw new IllegalStateException("a freed record was read");
         var keyLength = (int) chunk.getLong(at + Long.BYTES) >>> 16;
         var room = chunk.limit() - at - HEADER;
         return switch ((int) chunk.getLong(at) & 0xFF) {
-            case BYTES, BOXED -> keyLength <= room && Places.place(Bytes.from(chunk, at + HEADER, keyLength)) == place;
+            case BYTES, BOXED ->
+                    keyLength <= room
+                            && Places.place(Bytes.from(chunk, at + HEADER, keyLength)) == place;
             case GONE -> Integer.BYTES <= room && chunk.getInt(at + HEADER) == place;
             case SEVERAL -> true;
             default -> false;
@@ -272,7 +274,11 @@ throw new IllegalStateException("a freed record was read");
         var record = blocks.allocate(kind(original));
         var chunk = blocks.chunk(record);
         var at = blocks.offset(record);
-        chunk.put(at, blocks.chunk(original), blocks.offset(original), HEADER + keyLength(original) + valueLength(original));
+        chunk.put(
+                at,
+                blocks.chunk(original),
+                blocks.offset(original),
+                HEADER + keyLength(original) + valueLength(original));
         chunk.putLong(at, version << 16 | first(original) & 0xFFFF);
         setPrevious(record, original);
         return record;

@@ -92,7 +92,8 @@ final class Retired {
 
     /// Whether the latest record was replaced in this version.
     boolean hasAnyOf(long version) {
-        return !replaced.isEmpty() && until(replaced.get(replaced.size() - REPLACED_NUMBERS + 1)) == version;
+        return !replaced.isEmpty()
+                && until(replaced.get(replaced.size() - REPLACED_NUMBERS + 1)) == version;
     }
 
     long allBytes() {

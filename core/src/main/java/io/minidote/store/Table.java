@@ -6,7 +6,6 @@ import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaNumbers;
-import java.lang.ref.WeakReference;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
@@ -320,8 +319,7 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
             built = new TableView<>(this, views.add(version), boxes.build(), size, weight());
             version++;
             retired.reclaim(2 * changes + 64, version);
-            if (retired.keptBytes() > MUCH + weight() / 4
-                    || retired.suspectsPins()) {
+            if (retired.keptBytes() > MUCH + weight() / 4 || retired.suspectsPins()) {
                 layout.wantsCollection().run();
             }
             changes = 0;
@@ -357,8 +355,9 @@ final class Table<V extends Weighed> implements KeyMap.Editor<V> {
         return compaction;
     }
 
-    /// Takes a step of the compaction between two versions. Moved records and removed places make a version of their
-    /// own, to which the newest view advances. So a table without updates can free their blocks.
+    /// Takes a step of the compaction between two versions. Moved records and removed places make a
+    /// version of their own, to which the newest view advances. So a table without updates can free
+    /// their blocks.
     ///
     /// @return whether there was work
     boolean compact() {

@@ -49,7 +49,8 @@ final class TableReader<V extends Weighed> {
             var record = trace(place, version, reuses);
             VarHandle.acquireFence();
             if (reuses == retired.reuses()) {
-                Invariant.check(record != Records.LOST, "a record of version %s was freed", version);
+                Invariant.check(
+                        record != Records.LOST, "a record of version %s was freed", version);
                 return record;
             }
         }

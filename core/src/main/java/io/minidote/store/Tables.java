@@ -2,6 +2,7 @@ package io.minidote.store;
 
 import io.minidote.base.Bytes;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /// The tables of one writer, with the memory that they hold beside the data. Only that writer's

@@ -3,6 +3,10 @@ package io.minidote.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -53,6 +57,9 @@ class BlocksTest {
                 left.add(free.take(kind));
             }
         }
-        assertThat(left).hasSize(999 - 256).doesNotHaveDuplicates().noneMatch(free::isInClosedChunk);
+        assertThat(left)
+                .hasSize(999 - 256)
+                .doesNotHaveDuplicates()
+                .noneMatch(free::isInClosedChunk);
     }
 }

@@ -6,6 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.base.Bytes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Chunks have 4 KiB, values above 512 bytes stay objects, and freed memory is poisoned.
 class CompactionTest {
@@ -36,7 +47,9 @@ class CompactionTest {
     }
 
     private void removePercent(int percent) {
-        List.copyOf(expected.keySet()).stream().filter(_ -> random.nextInt(100) < percent).forEach(this::remove);
+        List.copyOf(expected.keySet()).stream()
+                .filter(_ -> random.nextInt(100) < percent)
+                .forEach(this::remove);
         settle();
     }
 
@@ -44,7 +57,12 @@ class CompactionTest {
     private void settle(long... read) {
         for (int steps = 0, idle = 0; idle < 3; steps++) {
             assertThat(steps).isLessThan(1_000);
-            table.views().keepOnly(LongStream.concat(LongStream.of(read), LongStream.of(table.build().version())).toArray());
+            table.views()
+                    .keepOnly(
+                            LongStream.concat(
+                                            LongStream.of(read),
+                                            LongStream.of(table.build().version()))
+                                    .toArray());
             idle = tables.step() ? 0 : idle + 1;
         }
     }
@@ -56,7 +74,12 @@ class CompactionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"40, 400, 4000, 90", "4000, 400, 40, 90", "400, 40, 4000, 50", "100, 4000, 300, 99"})
+    @CsvSource({
+        "40, 400, 4000, 90",
+        "4000, 400, 40, 90",
+        "400, 40, 4000, 50",
+        "100, 4000, 300, 99"
+    })
     void freedMemoryServesAnySize(int first, int second, int third, int percent) {
         for (var length : List.of(first, second, third)) {
             fill(length, FULL);
@@ -125,15 +148,19 @@ class CompactionTest {
     void walkContinuesWhileItsRecordsMove() {
         fill(200, FULL / 16);
         var seen = new HashMap<Bytes, Bytes>();
-        table.build().walk(0, Integer.MAX_VALUE, (key, value) -> {
-            if (seen.size() < 2) {
-                tables.moveAll();
-                while (tables.step()) {}
-                System.gc();
-                while (tables.step()) {}
-            }
-            seen.put(key, value);
-        });
+        table.build()
+                .walk(
+                        0,
+                        Integer.MAX_VALUE,
+                        (key, value) -> {
+                            if (seen.size() < 2) {
+                                tables.moveAll();
+                                while (tables.step()) {}
+                                System.gc();
+                                while (tables.step()) {}
+                            }
+                            seen.put(key, value);
+                        });
         assertThat(seen).isEqualTo(expected);
     }
 
@@ -173,13 +200,18 @@ class CompactionTest {
             switch (random.nextInt(20)) {
                 case 0 -> tables.moveAll();
                 case 1, 2, 3 -> tables.requestAll();
-                case 4, 5, 6, 7, 8 -> table.views().keepOnly(held.stream().mapToLong(each -> each.view().version()).toArray());
+                case 4, 5, 6, 7, 8 ->
+                        table.views()
+                                .keepOnly(
+                                        held.stream()
+                                                .mapToLong(each -> each.view().version())
+                                                .toArray());
                 default -> tables.step();
             }
             var any = held.get(random.nextInt(held.size()));
             assertThat(content(any.view())).isEqualTo(any.content());
         }
-settle();
+        settle();
         table.checkLeaks();
     }
 }

@@ -1,6 +1,6 @@
 package io.minidote.http;
 
-import static io.minidote.replica.HeapBudget.ELEMENT;
+import static io.minidote.budget.MemoryBudget.ELEMENT;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Excerpt;

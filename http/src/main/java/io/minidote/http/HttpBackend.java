@@ -35,9 +35,9 @@ public interface HttpBackend {
         return Map.of();
     }
 
-    /// See [HeapBudget#roomForRequest].
+    /// See [MemoryBudget#roomForRequest].
     default long roomForRequest(long needed, long taken) {
-        return FreeHeap.BUDGET.roomForRequest(needed, taken);
+        return FreeHeap.budget().roomForRequest(needed, taken);
     }
 
     /// A node without a Redis door, as in a program that embeds it.

@@ -1,8 +1,8 @@
 package io.minidote.api;
 
+import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Change;
 import io.minidote.replica.ChangeSize;
-import io.minidote.replica.HeapBudget;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ValueLimit;
 import java.util.List;
@@ -10,12 +10,6 @@ import java.util.Optional;
 
 /// Refuses changes that exceed `limit.value` or would fill the heap, before the writer gets them.
 record Admission(ValueLimit limit) {
-
-    private static final HeapBudget BUDGET =
-            new HeapBudget(
-                    Runtime.getRuntime().maxMemory(),
-                    () -> Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
-                    System::gc);
 
     /// The intent that makes all changes or none.
     Intent intent(List<Change<?, ?, ?>> changes) {
@@ -30,7 +24,7 @@ record Admission(ValueLimit limit) {
     Optional<String> refusal(ChangeSize size, long besides) {
         var tooLong = limit.refusal(size.longest());
         var needed = size.heap() + besides;
-        var free = BUDGET.roomForRequest(needed, besides / 2);
+        var free = ProcessMemory.BUDGET.roomForRequest(needed, besides / 2);
         return tooLong.isPresent() || needed <= free
                 ? tooLong
                 : Optional.of(

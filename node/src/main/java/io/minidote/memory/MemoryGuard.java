@@ -1,6 +1,8 @@
 package io.minidote.memory;
 
+import io.minidote.budget.MemoryBudget;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +40,6 @@ public final class MemoryGuard {
 
     private final MemoryPlan plan;
     private final long oldRoom;
-    private final MergeRoom mergeRoom;
     private final LongConsumer limitData;
 
     private volatile @Nullable MemoryUse use;
@@ -78,7 +79,6 @@ public final class MemoryGuard {
     /// @param limitData receives the weight beyond which the data may not grow, or [Long#MAX_VALUE]
     public MemoryGuard(MemoryPlan plan, long oldRoom, LongConsumer limitData) {
         this.plan = plan;
-        mergeRoom = new MergeRoom(plan);
         this.oldRoom = oldRoom;
         this.limitData = limitData;
     }
@@ -127,7 +127,7 @@ public final class MemoryGuard {
         return measured == null
                 || isPaused
                 || !isFull
-                || measured.content() + 2 * bytes < measured.heapWithin(plan.aim() + plan.margin());
+                || measured.content() + 2 * bytes < plan.headroom(measured).utmost();
     }
 
     /// Reports the end of a collection of the whole heap.
@@ -135,18 +135,14 @@ public final class MemoryGuard {
         collections++;
     }
 
-    /// The part of the heap that stays free for new objects.
-    public static long freeHeap(long largestHeap) {
-        return Math.min(largestHeap / 8, Math.clamp(largestHeap / 24, 32 * MIB, 512 * MIB));
-    }
-
     private void decide(long now) {
         var measured = use;
         if (measured == null) {
             return;
         }
-        var free = freeHeap(Math.min(measured.largestHeap(), plan.aim()));
-        var ceiling = measured.heapWithin(plan.aim());
+        var room = plan.headroom(measured);
+        var free = room.spare();
+        var ceiling = room.ceiling();
         if (now - largestAt > LARGE_NANOS) {
             largest = 0;
         }
@@ -155,7 +151,7 @@ public final class MemoryGuard {
         var old = data.old();
 
         if (!isPaused || hasReader() || measured.tables() < tablesThen - MIB) {
-tablesThen = measured.tables();
+            tablesThen = measured.tables();
             hopefulAt = now;
             collections = 0;
         } else if (collections >= COLLECTIONS && now - hopefulAt >= FUTILE_NANOS) {
@@ -172,7 +168,10 @@ tablesThen = measured.tables();
         var spare = isPaused && needed + free / 4 > ceiling + toleratedLack;
         pause(old - toleratedOld > oldRoom || lack > toleratedLack || spare, now);
         needsRoom = needed + 2 * free > ceiling;
-        isScarce = isPaused || old - toleratedOld > oldRoom / 2 || needsRoom && data.returning() > free / 8;
+        isScarce =
+                isPaused
+                        || old - toleratedOld > oldRoom / 2
+                        || needsRoom && data.returning() > free / 8;
         // The budget has a margin above the ceiling, but the JVM's limit has none.
         var mostContent = Math.min(ceiling, measured.largestHeap() - free);
         isExhausted = isFull && measured.content() > mostContent;
@@ -240,20 +239,32 @@ tablesThen = measured.tables();
         return isHeapTight;
     }
 
-    public MergeRoom mergeRoom() {
-        return mergeRoom;
-    }
-
     /// Empty unless a server measures the process.
     public synchronized Optional<Report> report(long now) {
         var paused = Duration.ofNanos(pausedNanos + (isPaused ? now - pausedAt : 0));
         return Optional.ofNullable(use)
-                .map(measured -> new Report(plan.total(), measured, data.old(), paused, isFull));
+                .map(measured ->
+                        new Report(
+                                plan.total(),
+                                measured,
+                                data.old(),
+                                data.free(),
+                                ProcessMemory.BUDGET.held(),
+                                paused,
+                                isFull));
     }
 
     /// @param oldVersions the bytes of replaced records in tables
+    /// @param freeBlocks the bytes of free blocks in tables
+    /// @param held the bytes of the heap in accounts
     /// @param paused the time for which updates have waited since the start
     /// @param isFull whether the data may not grow, because the process has no room
     public record Report(
-            long total, MemoryUse use, long oldVersions, Duration paused, boolean isFull) {}
+            long total,
+            MemoryUse use,
+            long oldVersions,
+            long freeBlocks,
+            Map<MemoryBudget.Holder, Long> held,
+            Duration paused,
+            boolean isFull) {}
 }

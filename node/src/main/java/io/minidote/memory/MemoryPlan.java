@@ -1,5 +1,6 @@
 package io.minidote.memory;
 
+import io.minidote.budget.Headroom;
 import java.util.OptionalLong;
 
 /// The division of a process's memory. All sizes are bytes.
@@ -68,13 +69,36 @@ public record MemoryPlan(long total, long base, long data) {
         return 16 * MIB + budget() / 64;
     }
 
+    /// The largest heap that fits into the total.
+    public long largestHeap() {
+        return total == 0 ? Long.MAX_VALUE : aim() - jvm(0);
+    }
+
+    /// The part of the heap that stays free for new objects.
+    ///
+    /// @param largestHeap the JVM's limit
+    public long spare(long largestHeap) {
+        var heap = Math.min(largestHeap, aim());
+        return Math.min(heap / 8, Math.clamp(heap / 24, 32 * MIB, 512 * MIB));
+    }
+
+    /// The limits of the heap in a measured process.
+    public Headroom headroom(MemoryUse use) {
+        return new Headroom(
+                use.largestHeap(),
+                aim() - use.jvm() - use.tables() - use.buffers(),
+                margin(),
+                spare(use.largestHeap()),
+                use.content());
+    }
+
     /// An estimate of the JVM's own memory: code, classes, threads and the collector's tables.
     public static long jvm(long heap) {
         return 112 * MIB + heap / 32;
     }
 
-    /// The room for replaced records in tables. The room for
-    /// `memory.max` and for the work in the heap is not available to them.
+    /// The room for replaced records in tables. The room for `memory.max` and for the work in the
+    /// heap is not available to them.
     public long oldVersions(long memoryMax) {
         var work = 96 * MIB + budget() / 12;
         return Math.max(budget() / 16, aim() - jvm(budget()) - memoryMax - work);

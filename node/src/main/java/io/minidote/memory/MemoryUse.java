@@ -23,9 +23,4 @@ public record MemoryUse(
         var touched = Math.min(heap, Math.max(content, resident - jvm() - tables - buffers));
         return new MemoryUse(resident, touched, content, largestHeap, tables, buffers);
     }
-
-    /// The size that the heap may have in a process of `limit` bytes.
-    public long heapWithin(long limit) {
-        return Math.clamp(limit - jvm() - tables - buffers, 0, largestHeap);
-    }
 }

@@ -346,9 +346,7 @@ public final class Configuration {
                     shown(Setting.MEMORY_RESERVE),
                     SettingType.printBytes(heap));
         }
-        if (isSet(Setting.MEMORY_TOTAL)
-                && memoryPlan().total() > 0
-                && memory().max() > memoryPlan().aim() - MemoryPlan.jvm(0)) {
+        if (isSet(Setting.MEMORY_TOTAL) && memory().max() > memoryPlan().largestHeap()) {
             throw wrong(
                     "memory.max is %s, for which memory.total, %s, has no room: a node needs 2.5 times its data",
                     shown(Setting.MEMORY_MAX), shown(Setting.MEMORY_TOTAL));

@@ -2,6 +2,7 @@ package io.minidote.runtime;
 
 import io.minidote.codec.SavedCodec;
 import io.minidote.engine.Replica;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.state.SavedState;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.OperationLog;
@@ -56,7 +57,7 @@ public record Incarnation(
             int number, NodeStorage storage, RuntimeOptions options, Consumer<String> note)
             throws IOException {
         var snapshots = Snapshots.open(storage.snapshots());
-        var layout = layout().within(options.memory().mergeRoom()::fitsBeside);
+        var layout = layout().within(ProcessMemory::fitsBeside);
         var saved =
                 snapshots
                         .readNewest(

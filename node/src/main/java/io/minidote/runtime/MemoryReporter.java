@@ -43,7 +43,12 @@ final class MemoryReporter {
             OldVersions.collect();
         }
         guard.reportData(
-                new MemoryGuard.Data(objects.weight(), tables.oldBytes(), compactor.free(), compactor.returning(), isRead),
+                new MemoryGuard.Data(
+                        objects.weight(),
+                        tables.oldBytes(),
+                        compactor.free(),
+                        compactor.returning(),
+                        isRead),
                 now);
     }
 

@@ -2,9 +2,10 @@ package io.minidote.runtime;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
+import io.minidote.budget.MemoryBudget;
 import io.minidote.execution.InPlaceMerge;
 import io.minidote.execution.MergeRefused;
-import io.minidote.memory.MergeRoom;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.MergePlan;
@@ -35,7 +36,7 @@ final class MergeRestart {
 
     private final Lifecycle node;
     private final MergePlan plan;
-    private final MergeRoom room;
+    private final MemoryBudget budget = ProcessMemory.BUDGET;
     private final Layout layout;
     private final String progress;
     private @Nullable SavedState own;
@@ -47,7 +48,6 @@ final class MergeRestart {
         this.node = node;
         own = action.own();
         plan = action.plan();
-        room = node.options.memory().mergeRoom();
         layout = action.own().view().objects().layout();
         data = new WeakReference<>(action.own().view().objects().tables());
         progress = "merging the state of %s in place".formatted(plan.donor().name());
@@ -71,7 +71,7 @@ final class MergeRestart {
             } catch (NotMerged failed) {
                 why = String.valueOf(failed.getMessage());
             }
-            room.collect();
+            budget.collect();
             node.gateway.shut("reading the data directory");
             node.incarnation().log().close();
             node.recover();
@@ -95,13 +95,13 @@ final class MergeRestart {
         var ended = node.incarnation();
         InPlaceMerge.Result result;
         try (var files =
-                new MergeFiles(ended.snapshots(), ended.log(), this::show, room::collect)) {
+                new MergeFiles(ended.snapshots(), ended.log(), this::show, budget::collect)) {
             try {
                 saveOwn();
             } finally {
                 dropData();
             }
-            result = files.merge(plan, layout, room::fitsAlone);
+            result = files.merge(plan, layout, ProcessMemory::fitsAlone);
         } catch (DiskFull | CorruptFile failed) {
             throw new NotMerged(String.valueOf(failed.getMessage()));
         }
@@ -131,10 +131,10 @@ final class MergeRestart {
         LockSupport.parkNanos(LAST_READS.toNanos());
         node.gateway.dropData(progress);
         var until = node.clock.now().plus(READERS);
-        room.collect();
+        budget.collect();
         while (!data.refersTo(null) && node.clock.now().isBefore(until)) {
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
-            room.collect();
+            budget.collect();
         }
         if (!data.refersTo(null)) {
             LOG.warn("a reader still holds the earlier data, so the merge has less memory");

@@ -43,7 +43,10 @@ final class TableCompactor {
             reviewedAt = now;
             tables.review();
         }
-        var allowed = isScarce || needsRoom ? Math.min(rested, URGENT_NANOS) : Math.min(rested / 3, CALM_NANOS);
+        var allowed =
+                isScarce || needsRoom
+                        ? Math.min(rested, URGENT_NANOS)
+                        : Math.min(rested / 3, CALM_NANOS);
         do {
             hasWork = tables.step();
             lookedAt = System.nanoTime();

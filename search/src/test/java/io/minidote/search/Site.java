@@ -104,6 +104,10 @@ final class Site implements AutoCloseable {
             socket.getOutputStream().write(out.toArray());
         }
 
+        boolean hasInput() throws IOException {
+            return in.available() > 0;
+        }
+
         String receive() throws IOException {
             var type = in.read();
             var head = line();

@@ -1,13 +1,14 @@
 package io.minidote.cli.server;
 
 import com.sun.management.ThreadMXBean;
+import io.minidote.budget.MemoryBudget;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.memory.MemoryPlan;
 import io.minidote.memory.MemoryUse;
-import io.minidote.memory.MergeRoom;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.ReplicaAccess.Serving;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -19,8 +20,8 @@ import org.slf4j.LoggerFactory;
 
 /// Keeps this process within its [MemoryPlan], until it ends.
 ///
-/// One thread measures the process for the [MemoryGuard]. Another one sizes the heap and collects
-/// it, which can take seconds.
+/// One thread measures the process for its budget and the [MemoryGuard]. Another one sizes the heap
+/// and collects it, which can take seconds.
 final class MemoryWatch {
 
     private static final Logger LOG = LoggerFactory.getLogger(MemoryWatch.class);
@@ -40,6 +41,7 @@ final class MemoryWatch {
 
     private record Served(MemoryGuard guard, RedisDoor door, BooleanSupplier isLoading) {}
 
+    private final MemoryBudget budget = ProcessMemory.BUDGET;
     private final MemoryPlan plan;
     private final Thread sizer =
             Thread.ofPlatform().daemon().name("minidote-heap").unstarted(this::run);
@@ -56,6 +58,8 @@ final class MemoryWatch {
 
     static MemoryWatch start(MemoryPlan plan) {
         var watch = new MemoryWatch(plan);
+        watch.budget.limitTo(plan.largestHeap());
+        FreeHeap.use(watch.budget);
         watch.sizer.start();
         return watch;
     }
@@ -81,7 +85,7 @@ final class MemoryWatch {
             }
             return;
         }
-        FreeHeap.collectWith(heap.get()::collect);
+        budget.collectWith(heap.get()::collect);
         if (plan.total() > 0) {
             if (plan.total() < MemoryPlan.LEAST_TOTAL) {
                 LOG.warn(
@@ -115,9 +119,8 @@ final class MemoryWatch {
     }
 
     /// @param smallest the least size of the heap
-    private record Meter(G1Heap heap, long smallest) implements MergeRoom.Meter {
-        @Override
-        public MemoryUse measure() {
+    private record Meter(G1Heap heap, long smallest) {
+        MemoryUse measure() {
             var size = heap.size();
             var resident = ResidentMemory.now();
             var use =
@@ -130,22 +133,19 @@ final class MemoryWatch {
                             Transport.bufferBytes());
             return use.heap() <= smallest ? use.withTouchedHeap() : use;
         }
-
-        @Override
-        public void collect() {
-            heap.collect();
-        }
     }
 
     private void measure(G1Heap heap) {
         var meter = new Meter(heap, Long.parseLong(heap.option("MinHeapSize")));
+        budget.measureWith(() -> plan.headroom(meter.measure()));
         while (true) {
             var use = meter.measure();
-            ceiling = use.heapWithin(plan.aim());
-            FreeHeap.limitTo(use.heapWithin(plan.aim() + plan.margin()));
+            var headroom = plan.headroom(use);
+            ceiling = headroom.ceiling();
+            budget.report(headroom);
             var node = served;
             if (node != null) {
-                node.guard().mergeRoom().measureWith(meter);
+                node.door().trimCaches();
                 report(node, use);
             }
             var isScarce = node != null && node.guard().isScarce();
@@ -181,7 +181,7 @@ final class MemoryWatch {
         var runtime = ManagementFactory.getRuntimeMXBean();
         var smallest = Long.parseLong(heap.option("MinHeapSize"));
         var room = new HeapRoom(heap, Long.parseLong(heap.option("MaxNewSize")), smallest);
-        var free = MemoryGuard.freeHeap(Math.min(Runtime.getRuntime().maxMemory(), plan.aim()));
+        var free = plan.spare(Runtime.getRuntime().maxMemory());
         var nextLook = 0L;
         var relievedAt = 0L;
         var reliefMillis = 0L;

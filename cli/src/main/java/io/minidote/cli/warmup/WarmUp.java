@@ -2,6 +2,7 @@ package io.minidote.cli.warmup;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.node.Node;
 import io.minidote.replica.ReplicaAccess.Serving;
 import java.io.IOException;
@@ -47,7 +48,7 @@ public final class WarmUp {
 
     /// Watches a node that has read its data, on another thread.
     public static void watch(Node node, ReplicaId self) {
-        if (Runtime.getRuntime().maxMemory() >= LEAST_HEAP) {
+        if (ProcessMemory.BUDGET.size() >= LEAST_HEAP) {
             Thread.ofPlatform()
                     .daemon()
                     .name("minidote-warm-up")

@@ -1,57 +1,50 @@
 package io.minidote.doors.heap;
 
-import io.minidote.replica.HeapBudget;
+import io.minidote.budget.Claim;
+import io.minidote.budget.MemoryBudget;
 
-/// Asks the [HeapBudget] before a large step of a request. Each method throws [HeapFull] if there
+/// Asks the [MemoryBudget] before a large step of a request. Each method throws [HeapFull] if there
 /// is no room. Small steps always have room, and cost one comparison.
 public final class FreeHeap {
 
     /// The size from which a step is checked.
     static final int LARGE = 1 << 20;
 
-    /// The part of the largest heap for which the process has no memory.
-    private static volatile long withheld;
-
-    private static volatile Runnable collection = System::gc;
-
-    public static final HeapBudget BUDGET =
-            new HeapBudget(
+    /// Without a server, as in a tool, only the heap is a limit.
+    private static volatile MemoryBudget budget =
+            new MemoryBudget(
                     Runtime.getRuntime().maxMemory(),
-                    () ->
-                            Runtime.getRuntime().totalMemory()
-                                    - Runtime.getRuntime().freeMemory()
-                                    + withheld,
-                    () -> collection.run());
+                    () -> Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
+                    System::gc);
 
     /// A growing collection is checked at each multiple of this size.
     private static final int STRIDE = 1 << 14;
 
     private FreeHeap() {}
 
-    /// Sets the size to which the heap may grow at present.
-    public static void limitTo(long bytes) {
-        withheld = Math.max(0, BUDGET.heap() - BUDGET.reserve() - bytes);
+    /// Makes all doors ask the budget of a server, before the first one opens.
+    public static void use(MemoryBudget ofServer) {
+        budget = ofServer;
     }
 
-    /// Replaces [System#gc] before a refusal.
-    public static void collectWith(Runnable whole) {
-        collection = whole;
+    public static MemoryBudget budget() {
+        return budget;
     }
 
     public static void require(long bytes) {
-        if (bytes >= LARGE && BUDGET.room(bytes) < bytes) {
+        if (bytes >= LARGE && !budget.fits(Claim.REQUEST, bytes)) {
             throw new HeapFull();
         }
     }
 
     /// For elements that are about to be listed.
     public static void toList(long elements) {
-        require(elements * HeapBudget.ELEMENT);
+        require(elements * MemoryBudget.ELEMENT);
     }
 
     /// For elements that are about to be listed with copies of their `bytes`.
     public static void toCopy(long elements, long bytes) {
-        require(elements * HeapBudget.ELEMENT + bytes);
+        require(elements * MemoryBudget.ELEMENT + bytes);
     }
 
     /// For elements that are about to be added or removed, in an operation and its new object.
@@ -69,6 +62,6 @@ public final class FreeHeap {
     /// For work that has allocated `taken` bytes. Its next step may take as much again, but most of
     /// a large amount is garbage.
     public static void toContinue(long taken) {
-        require(Math.min(taken, 3 * BUDGET.reserve()));
+        require(Math.min(taken, 3 * budget.reserve()));
     }
 }

@@ -43,12 +43,12 @@ public final class HeldResults {
 
     /// Whether the results may take a notable part of the heap.
     public boolean isLarge() {
-        return isFull || taken.get() > FreeHeap.BUDGET.heap() / 16;
+        return isFull || taken.get() > FreeHeap.budget().size() / 16;
     }
 
     /// Throws [HeapFull] unless the heap has room for the same results once more.
     public void requireCopy() {
-        FreeHeap.require(Math.min(taken.get(), FreeHeap.BUDGET.heap() / 2));
+        FreeHeap.require(Math.min(taken.get(), FreeHeap.budget().size() / 2));
     }
 
     /// The results have left memory.

@@ -214,6 +214,11 @@ public final class RedisDoor implements AutoCloseable {
         return found.isPresent();
     }
 
+    /// Drops cached scripts if the process lacks memory.
+    public void trimCaches() {
+        context.scripts().trim();
+    }
+
     /// Whether a backup is reading the data of an earlier moment.
     public boolean hasBackups() {
         return context.exports().availablePermits() < DoorContext.EXPORTS;

@@ -2,8 +2,11 @@ package io.minidote.node.report;
 
 import static io.minidote.runtime.Readable.bytes;
 
+import io.minidote.budget.MemoryBudget;
 import io.minidote.memory.MemoryGuard;
+import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /// The memory of a server's process in its status.
 final class ProcessReport {
@@ -16,6 +19,8 @@ final class ProcessReport {
         values.put("heap", process.use().heap());
         values.put("tables", process.use().tables());
         values.put("old_versions", process.oldVersions());
+        values.put("free_blocks", process.freeBlocks());
+        process.held().forEach((holder, held) -> values.put(name(holder), held));
         values.put("buffers", process.use().buffers());
         values.put("jvm", process.use().jvm());
         values.put("paused_millis", process.paused().toMillis());
@@ -24,13 +29,15 @@ final class ProcessReport {
 
     static String text(MemoryGuard.Report process) {
         var use = process.use();
-        return "%s of %s: heap %s, tables %s (old versions %s), buffers %s, JVM about %s%s%s"
+        return "%s of %s: heap %s%s, tables %s (old versions %s, free %s), buffers %s, JVM about %s%s%s"
                 .formatted(
                         use.resident() == 0 ? "a part" : bytes(use.resident()),
                         bytes(process.total()),
                         bytes(use.heap()),
+                        accounts(process),
                         bytes(use.tables()),
                         bytes(process.oldVersions()),
+                        bytes(process.freeBlocks()),
                         bytes(use.buffers()),
                         bytes(use.jvm()),
                         process.paused().isZero()
@@ -40,5 +47,21 @@ final class ProcessReport {
                         process.isFull()
                                 ? "; no room for more data: raise memory.total, or remove data"
                                 : "");
+    }
+
+    private static String name(MemoryBudget.Holder holder) {
+        return holder.name().toLowerCase(Locale.ROOT);
+    }
+
+    /// The accounts that hold memory, in parentheses.
+    private static String accounts(MemoryGuard.Report process) {
+        var all = new StringJoiner(", ", " (", ")").setEmptyValue("");
+        process.held()
+                .forEach((holder, held) -> {
+                    if (held > 0) {
+                        all.add(name(holder).replace('_', ' ') + " " + bytes(held));
+                    }
+                });
+        return all.toString();
     }
 }

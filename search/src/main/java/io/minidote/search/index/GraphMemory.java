@@ -1,5 +1,8 @@
 package io.minidote.search.index;
 
+import io.minidote.budget.Account;
+import io.minidote.budget.MemoryBudget;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.search.schema.Definition;
 import java.util.HashMap;
 import java.util.Map;
@@ -9,40 +12,40 @@ import java.util.function.LongSupplier;
 /// until its merge ends.
 public final class GraphMemory {
 
-    private final long capacity;
+    private final Account account;
     private final LongSupplier freeHeap;
     private final Map<Thread, Long> reserved = new HashMap<>();
 
     /// @param capacity the maximum for all merges together
     /// @param freeHeap the bytes that the node's budget has free at present
     public GraphMemory(long capacity, LongSupplier freeHeap) {
-        this.capacity = capacity;
+        account = ProcessMemory.BUDGET.open(MemoryBudget.Holder.SEARCH_GRAPHS, capacity);
         this.freeHeap = freeHeap;
     }
 
     /// The maximum for one merge. The rest lets small merges continue beside a long one.
     long largest() {
-        return capacity / 4 * 3;
+        return account.limit() / 4 * 3;
     }
 
     /// The bytes that a merge can have now. It leaves half of the free heap to new data.
     synchronized long room() {
-        var others =
-                reserved.values().stream().mapToLong(Long::longValue).sum()
-                        - reserved.getOrDefault(Thread.currentThread(), 0L);
-        return Math.clamp(Math.min(capacity, freeHeap.getAsLong() / 2) - others, 0, largest());
+        var others = account.held() - reserved.getOrDefault(Thread.currentThread(), 0L);
+        return Math.clamp(
+                Math.min(account.limit(), freeHeap.getAsLong() / 2) - others, 0, largest());
     }
 
     /// Reserves memory for the merge of this thread. A repetition reserves no more.
     synchronized boolean reserve(long bytes) {
-        if (bytes <= room()) {
-            reserved.putIfAbsent(Thread.currentThread(), bytes);
+        if (bytes <= room() && reserved.putIfAbsent(Thread.currentThread(), bytes) == null) {
+            account.add(bytes);
         }
         return reserved.containsKey(Thread.currentThread());
     }
 
     synchronized void release() {
-        reserved.remove(Thread.currentThread());
+        var bytes = reserved.remove(Thread.currentThread());
+        account.add(bytes == null ? 0 : -bytes);
     }
 
     /// The most that a document takes in the graphs of an index; 0 if the index has none. A vector

@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.lucene.document.LongPoint;
 import org.apache.lucene.index.DirectoryReader;
@@ -114,7 +113,7 @@ final class Index {
                         expired,
                         false,
                         leaf,
-                        new SearchBudget(new AtomicLong()),
+                        new SearchBudget(SearchBudget.account(0)),
                         (document, _) -> change(Layout.bytes(values.key(document)), room));
             }
             nextExpiry = now + 1;

@@ -1,11 +1,14 @@
 package io.minidote.search.query;
 
+import io.minidote.budget.Account;
+import io.minidote.budget.Claim;
+import io.minidote.budget.MemoryBudget;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.search.schema.SearchException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// The processor time and memory that one request may take. For one thread at a time.
 public final class SearchBudget implements AutoCloseable {
@@ -17,7 +20,7 @@ public final class SearchBudget implements AutoCloseable {
 
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
-    private final AtomicLong freeMemory;
+    private final Account memory;
     private long used;
     private long reserved;
     private long limit = Long.MAX_VALUE;
@@ -25,9 +28,14 @@ public final class SearchBudget implements AutoCloseable {
     private long processorBegan;
     private int steps;
 
-    /// @param freeMemory the bytes that all requests together may still take
-    public SearchBudget(AtomicLong freeMemory) {
-        this.freeMemory = freeMemory;
+    /// @param memory of all requests together
+    public SearchBudget(Account memory) {
+        this.memory = memory;
+    }
+
+    /// An account for the results of searches in this process.
+    public static Account account(long limit) {
+        return ProcessMemory.BUDGET.open(MemoryBudget.Holder.SEARCH_RESULTS, limit);
     }
 
     /// Starts the clock on the current thread.
@@ -70,29 +78,34 @@ public final class SearchBudget implements AutoCloseable {
         if (used > reserved) {
             var more = used - reserved + Math.min(used, PORTION);
             reserved += more;
-            if (freeMemory.addAndGet(-more) < 0) {
+            if (!memory.add(more)) {
                 throw new SearchException(
                         SearchException.Reason.LIMIT,
                         "The results exceed search.memory; use LIMIT, fewer fields or fewer clauses, or raise the setting");
+            }
+            if (!memory.fits(Claim.REQUEST, more)) {
+                throw new SearchException(
+                        SearchException.Reason.LIMIT,
+                        "The results exceed the free memory of the node; use LIMIT, fewer fields or fewer clauses, or add memory");
             }
         }
     }
 
     /// Whether a cache of this size is small beside the free memory.
     public boolean hasPlenty(long cached) {
-        return 4 * cached < freeMemory.get();
+        return 4 * cached < memory.limit() - memory.held();
     }
 
     /// Gives back the memory that is no longer held, and returns the rest.
     public long trim() {
-        freeMemory.addAndGet(reserved - used);
+        memory.add(used - reserved);
         reserved = used;
         return used;
     }
 
     /// Moves the held memory to a new owner that outlives this request.
     public SearchBudget transfer() {
-        var heir = new SearchBudget(freeMemory);
+        var heir = new SearchBudget(memory);
         heir.used = used;
         heir.reserved = reserved;
         used = 0;
@@ -103,7 +116,7 @@ public final class SearchBudget implements AutoCloseable {
     /// Gives the memory back.
     @Override
     public void close() {
-        freeMemory.addAndGet(reserved);
+        memory.add(-reserved);
         reserved = 0;
         used = 0;
     }

@@ -2,9 +2,11 @@ package io.minidote.search.service;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.budget.Account;
+import io.minidote.budget.Claim;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SessionToken;
-import io.minidote.memory.MemoryGuard;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
 import io.minidote.replica.ReplicaAccess;
@@ -31,7 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,7 @@ public final class SearchService implements AutoCloseable {
     private final Indexes indexes;
     private final Indexer indexer;
     private final Calls calls;
-    private final AtomicLong freeMemory;
+    private final Account results;
     private final Cursors cursors;
     private volatile Supplier<Duration> timeout;
     private final ThreadPoolExecutor workers;
@@ -84,10 +85,10 @@ public final class SearchService implements AutoCloseable {
                         node.journal()::take,
                         node::now,
                         memory / 2,
-                        new GraphMemory(memory, () -> freeHeap(node)));
+                        new GraphMemory(memory, () -> ProcessMemory.BUDGET.free(Claim.BACKGROUND)));
         indexer = new Indexer(indexes, node.folder().map(folder -> folder.resolve(FOLDER)));
         calls = new Calls(node);
-        freeMemory = new AtomicLong(memory / 2);
+        results = SearchBudget.account(memory / 2);
 
         var threads = Math.max(2, Runtime.getRuntime().availableProcessors());
         workers =
@@ -111,19 +112,6 @@ public final class SearchService implements AutoCloseable {
                         () ->
                                 node.memoryGuard().isPaused()
                                         || node.serving() instanceof ReplicaAccess.Serving.NotYet);
-    }
-
-    /// The heap that can be taken before updates have to wait. Only a server measures it.
-    private static long freeHeap(Node node) {
-        var aim = node.configuration().memoryPlan().aim();
-        return node.memoryGuard()
-                .report(System.nanoTime())
-                .map(MemoryGuard.Report::use)
-                .map(use ->
-                        use.heapWithin(aim)
-                                - use.content()
-                                - MemoryGuard.freeHeap(Math.min(use.largestHeap(), aim)))
-                .orElse(Long.MAX_VALUE);
     }
 
     /// The service of a started node. It ends with the node, and has no thread without an index.
@@ -175,7 +163,7 @@ public final class SearchService implements AutoCloseable {
 
     /// Counts results against `search.memory` until it is closed.
     public SearchBudget budget() {
-        return new SearchBudget(freeMemory);
+        return new SearchBudget(results);
     }
 
     public Cursors cursors() {
@@ -206,7 +194,7 @@ public final class SearchService implements AutoCloseable {
 
     /// @return a clock that covers the edit at this shard
     public VectorClock edit(IndexEdit edit, SearchCaller caller, IndexEdit.Author author) {
-        try (var budget = new SearchBudget(freeMemory)) {
+        try (var budget = new SearchBudget(results)) {
             return new IndexEdits(node, calls).everywhere(edit, caller, author, budget);
         }
     }
@@ -279,7 +267,7 @@ public final class SearchService implements AutoCloseable {
         if (!mayBeBrief(lookup)) {
             return null;
         }
-        try (var budget = new SearchBudget(freeMemory)) {
+        try (var budget = new SearchBudget(results)) {
             var plan = lookup.plan(view.definition(lookup.index()), budget);
             if (!(plan instanceof Plan.Find(var request))
                     || request.selection().nearest() != null
@@ -431,7 +419,7 @@ public final class SearchService implements AutoCloseable {
             calls.await(clock);
         }
         try (var view = open(List.of(lookup));
-                var budget = new SearchBudget(freeMemory)) {
+                var budget = new SearchBudget(results)) {
             var keys = rights.visibility(lookup.caller(), lookup.user().patterns(), view.view());
             var own = view.knows(lookup.index()) ? view.definition(lookup.index()) : null;
             if (own == null || own.hash() != read.definition()) {

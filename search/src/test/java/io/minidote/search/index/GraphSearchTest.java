@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -177,7 +176,7 @@ class GraphSearchTest {
                         .all()
                         .getFirst()
                         .withoutChanges()
-                        .snapshot(node.node.view(), new SearchBudget(new AtomicLong()));
+                        .snapshot(node.node.view(), new SearchBudget(SearchBudget.account(0)));
         var sizes = new ArrayList<Integer>();
         for (var leaf : files.leaves()) {
             sizes.add(Neighbours.graph(leaf.reader(), "1").size());

@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
 /// A node on disk whose indexer the test steps.
@@ -111,11 +110,13 @@ final class SteppedNode implements AutoCloseable {
     static Page search(IndexView view, StoredIndex index, List<Bytes> words) {
         var request =
                 new SearchRequest(
-                        view.definition(index), words, new SearchBudget(new AtomicLong(1L << 30)));
+                        view.definition(index),
+                        words,
+                        new SearchBudget(SearchBudget.account(1L << 30)));
         return view.search(
                 index,
                 Visibility.ALL,
-                new SearchBudget(new AtomicLong(1L << 30)),
+                new SearchBudget(SearchBudget.account(1L << 30)),
                 searcher -> searcher.search(request, request.offset(), request.count()));
     }
 

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.client;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.stream.StreamReaders;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.OutputBudget;
 import io.minidote.doors.redis.backpressure.LargeRequests;
 import io.minidote.doors.redis.backpressure.Pause;
@@ -87,7 +88,7 @@ public final class DoorContext implements ScriptContext {
     private final Semaphore exports = new Semaphore(EXPORTS);
     private final RedisRoutes routes;
 
-    private final ScriptCache scripts = new ScriptCache();
+    private final ScriptCache scripts = new ScriptCache(FreeHeap.budget());
     private final RunningScript runningScript;
 
     private final Users users;
@@ -205,6 +206,7 @@ public final class DoorContext implements ScriptContext {
                 ForkJoinPool.commonPool()
                         .schedule(runningScript::close, patience, TimeUnit.NANOSECONDS);
         keyEvents.want("");
+        scripts.close();
         var channels = List.copyOf(connections.values());
         connections.forEach((connection, channel) -> {
             channel.eventLoop().execute(connection::finish);

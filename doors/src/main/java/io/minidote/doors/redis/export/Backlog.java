@@ -1,6 +1,9 @@
 package io.minidote.doors.redis.export;
 
+import io.minidote.budget.Account;
+import io.minidote.budget.MemoryBudget;
 import io.minidote.clock.VectorClock;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.Changes;
 import io.minidote.doors.redis.types.RedisTypes;
@@ -32,14 +35,13 @@ final class Backlog implements AutoCloseable {
     private static final Duration RETRY = Duration.ofMillis(10);
 
     private final ReplicaAccess replica;
-    private final long limit;
+    private final Account memory;
     private final Consumer<String> giveUp;
     private final Thread reader = Thread.currentThread();
     private final Runnable stopListening;
 
     // Guarded by this.
     private Map<Location, Changes> keys = new HashMap<>();
-    private long weight;
     private boolean isLost;
 
     /// The calling thread is unparked when there are changes.
@@ -48,7 +50,8 @@ final class Backlog implements AutoCloseable {
     /// @param giveUp receives the reason if the follower needs all data again
     Backlog(ReplicaAccess replica, long limit, Consumer<String> giveUp) {
         this.replica = replica;
-        this.limit = Math.min(limit, Runtime.getRuntime().maxMemory() / 16);
+        var budget = FreeHeap.budget();
+        memory = budget.open(MemoryBudget.Holder.FOLLOWERS, Math.min(limit, budget.size() / 16));
         this.giveUp = giveUp;
         stopListening = replica.notice(this::add);
     }
@@ -67,20 +70,25 @@ final class Backlog implements AutoCloseable {
         var known = keys.size();
         var changes =
                 keys.computeIfAbsent(new Location(ofKey.bucket(), ofKey.key()), _ -> new Changes());
-        weight += keys.size() > known ? Changes.WEIGHT + ofKey.key().weight() : -changes.weight();
+        var growth =
+                keys.size() > known ? Changes.WEIGHT + ofKey.key().weight() : -changes.weight();
         RedisTypes.note(ofKey, changes);
-        weight += changes.weight();
-        if (weight > limit) {
+        if (!memory.add(growth + changes.weight())) {
             lose(
                     "the changes that it lacks take more than %d bytes (limit.client-output, or a sixteenth of the heap)"
-                            .formatted(limit));
+                            .formatted(memory.limit()));
         }
     }
 
     private void lose(String why) {
+        drop();
+        giveUp.accept(why);
+    }
+
+    private synchronized void drop() {
         isLost = true;
         keys = new HashMap<>();
-        giveUp.accept(why);
+        memory.clear();
     }
 
     synchronized boolean isEmpty() {
@@ -119,12 +127,13 @@ final class Backlog implements AutoCloseable {
     private synchronized Object take() {
         var cut = new Cut(replica.view(), keys);
         keys = new HashMap<>();
-        weight = 0;
+        memory.clear();
         return isLost ? new Response.Refused("changes were dropped") : cut;
     }
 
     @Override
     public void close() {
         stopListening.run();
+        drop();
     }
 }

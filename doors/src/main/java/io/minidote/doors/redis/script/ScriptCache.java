@@ -1,6 +1,9 @@
 package io.minidote.doors.redis.script;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.Account;
+import io.minidote.budget.Claim;
+import io.minidote.budget.MemoryBudget;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.ScriptHash;
 import io.minidote.lua.Chunk;
@@ -19,9 +22,6 @@ public final class ScriptCache {
 
     private static final int MOST = 1_000;
 
-    /// A script heavier than all of these together is parsed each time.
-    private static final long MOST_BYTES = Runtime.getRuntime().maxMemory() / 16;
-
     /// @param name its hash, as errors show it
     /// @param flags as its first line says, `#!lua flags=no-writes`
     record Script(Bytes text, Bytes hash, String name, Chunk chunk, ScriptFlags flags) {
@@ -30,8 +30,13 @@ public final class ScriptCache {
         }
     }
 
-    private final Shelf scripts = new Shelf();
-    private final Shelf libraries = new Shelf();
+    private final Shelf scripts;
+    private final Shelf libraries;
+
+    public ScriptCache(MemoryBudget budget) {
+        scripts = new Shelf(budget);
+        libraries = new Shelf(budget);
+    }
 
     static Bytes hash(Bytes text) {
         return ScriptHash.of(text);
@@ -70,6 +75,18 @@ public final class ScriptCache {
         scripts.clear();
     }
 
+    /// Drops scripts if the process lacks memory.
+    public void trim() {
+        scripts.trim();
+        libraries.trim();
+    }
+
+    /// Gives all memory back.
+    public void close() {
+        scripts.clear();
+        libraries.clear();
+    }
+
     public int size() {
         return scripts.size();
     }
@@ -78,7 +95,13 @@ public final class ScriptCache {
     private static final class Shelf {
         private final Map<Bytes, Script> byHash = new LinkedHashMap<>(16, 0.75f, true);
         private final Map<Bytes, Bytes> hashes = new HashMap<>();
-        private long bytes;
+
+        /// A script that exceeds its limit is parsed each time.
+        private final Account memory;
+
+        Shelf(MemoryBudget budget) {
+            memory = budget.open(MemoryBudget.Holder.SCRIPTS, budget.size() / 16);
+        }
 
         synchronized @Nullable Script withHash(Bytes hash) {
             return byHash.get(hash);
@@ -92,22 +115,26 @@ public final class ScriptCache {
         synchronized Script add(Script script) {
             if (byHash.putIfAbsent(script.hash(), script) == null) {
                 hashes.put(script.text(), script.hash());
-                bytes += script.weight();
+                memory.add(script.weight());
             }
+            trim();
+            return script;
+        }
+
+        synchronized void trim() {
             var oldest = byHash.values().iterator();
-            while (byHash.size() > MOST || bytes > MOST_BYTES) {
+            while (byHash.size() > MOST || !memory.fits(Claim.BACKGROUND, 0)) {
                 var leaving = oldest.next();
                 oldest.remove();
                 hashes.remove(leaving.text());
-                bytes -= leaving.weight();
+                memory.add(-leaving.weight());
             }
-            return script;
         }
 
         synchronized void clear() {
             byHash.clear();
             hashes.clear();
-            bytes = 0;
+            memory.clear();
         }
 
         synchronized int size() {

@@ -3,11 +3,14 @@ package io.minidote.doors.redis.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.Headroom;
+import io.minidote.budget.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
 class ScriptCacheTest {
 
-    private final ScriptCache cache = new ScriptCache();
+    private final MemoryBudget budget = new MemoryBudget(12L << 30, () -> 0, () -> {});
+    private final ScriptCache cache = new ScriptCache(budget);
 
     @Test
     void libraryIsParsedOnceAndIsNoScript() {
@@ -28,5 +31,28 @@ class ScriptCacheTest {
 
         assertThat(cache.find(unused.hash())).isEmpty();
         assertThat(cache.find(cache.add(unused.text()).hash())).isPresent();
+    }
+
+    @Test
+    void cacheFollowsTheBudgetAndYieldsToData() {
+        budget.limitTo(16 << 20);
+        var small = new ScriptCache(budget);
+        for (var i = 0; i < 100; i++) {
+            small.add(Bytes.of("return '" + "x".repeat(25_000) + i + "'"));
+        }
+        var latest = small.add(Bytes.of("return 1"));
+        assertThat(held()).isBetween(900_000L, 1L << 20);
+
+        budget.report(new Headroom(12L << 30, 16 << 20, 0, 2 << 20, 15 << 20));
+        small.trim();
+        assertThat(held()).isLessThanOrEqualTo(1L << 17);
+        assertThat(small.find(latest.hash())).isPresent();
+
+        small.close();
+        assertThat(held()).isZero();
+    }
+
+    private long held() {
+        return budget.held().getOrDefault(MemoryBudget.Holder.SCRIPTS, 0L);
     }
 }

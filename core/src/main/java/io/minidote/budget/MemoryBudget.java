@@ -1,0 +1,148 @@
+package io.minidote.budget;
+
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Tells whether the process has memory for a [Claim]. For any thread.
+///
+/// It measures, because weights show neither garbage, nor free blocks, nor the regions that large
+/// values fill. A server measures its whole process. In other programs only the heap is a limit.
+public final class MemoryBudget {
+
+    /// The heap for a short element of an operation or a reply, without its bytes.
+    public static final int ELEMENT = 100;
+
+    /// The holders of [accounts][Account].
+    public enum Holder {
+        SCRIPTS,
+        FOLLOWERS,
+        SEARCH_RESULTS,
+        SEARCH_GRAPHS
+    }
+
+    private final long largestHeap;
+    private final LongSupplier used;
+    private final long[] held = new long[Holder.values().length];
+
+    private volatile long size;
+    private volatile Runnable collection;
+    private volatile @Nullable Supplier<Headroom> meter;
+    private volatile @Nullable Headroom latest;
+
+    /// @param largestHeap the JVM's limit
+    /// @param used measures the used heap, with its garbage
+    /// @param collection frees all garbage, and returns when that is done
+    public MemoryBudget(long largestHeap, LongSupplier used, Runnable collection) {
+        this.largestHeap = largestHeap;
+        this.used = used;
+        this.collection = collection;
+        size = largestHeap;
+    }
+
+    /// Lowers the [#size], before caches and buffers are made.
+    public void limitTo(long heap) {
+        size = Math.min(largestHeap, heap);
+    }
+
+    public void collectWith(Runnable whole) {
+        collection = whole;
+    }
+
+    /// Sets the measurement of the process, which a merge takes before each step.
+    public void measureWith(Supplier<Headroom> process) {
+        meter = process;
+    }
+
+    /// Reports a regular measurement. It serves the claims that must be quick.
+    public void report(Headroom measured) {
+        latest = measured;
+    }
+
+    /// The largest heap for which the process has memory. Caches and buffers take their limits from
+    /// it, because the JVM's limit follows the machine.
+    public long size() {
+        return size;
+    }
+
+    /// The heap that stays free for the collector and for small requests.
+    public long reserve() {
+        return Headroom.reserve(size);
+    }
+
+    public void collect() {
+        collection.run();
+    }
+
+    private Headroom headroom() {
+        var known = latest;
+        return known != null
+                ? known
+                : new Headroom(
+                        largestHeap, size, 0, Math.min(size / 8, 32 << 20), used.getAsLong());
+    }
+
+    /// The bytes that a claim may take without a collection.
+    public long free(Claim claim) {
+        return switch (claim) {
+            case REQUEST -> headroom().limit(claim) - used.getAsLong();
+            // Only a server can tell new garbage from content.
+            case BACKGROUND -> latest == null ? size : free(claim, headroom());
+            case MERGE, MERGE_IN_PLACE -> {
+                var known = meter;
+                yield free(claim, known == null ? headroom() : known.get());
+            }
+        };
+    }
+
+    private static long free(Claim claim, Headroom room) {
+        return room.limit(claim) - room.content();
+    }
+
+    /// Whether `bytes` more fit. Garbage is collected before a refusal, except for
+    /// [Claim#BACKGROUND].
+    public boolean fits(Claim claim, long bytes) {
+        return bytes <= room(claim, bytes);
+    }
+
+    /// After a collection there must be some more room, or each check would collect.
+    private long room(Claim claim, long needed) {
+        var free = free(claim);
+        if (needed <= free || claim == Claim.BACKGROUND) {
+            return free;
+        }
+        if (needed < size - reserve()) {
+            collect();
+        }
+        return free(claim) - (claim == Claim.REQUEST ? reserve() / 2 : headroom().spare() / 4);
+    }
+
+    /// The room for a whole request whose size is estimated before it begins. An eighth of the heap
+    /// needs no measurement, so a program that embeds a node rarely sees a collection.
+    ///
+    /// @param taken the share of `needed` that the request has allocated already
+    public long roomForRequest(long needed, long taken) {
+        return Math.max(
+                size / 8, needed <= size / 8 ? 0 : taken + room(Claim.REQUEST, needed - taken));
+    }
+
+    /// @param limit the most that the account may hold
+    public Account open(Holder holder, long limit) {
+        return new Account(this, holder, limit);
+    }
+
+    synchronized void count(Holder holder, long bytes) {
+        held[holder.ordinal()] += bytes;
+    }
+
+    /// The bytes in all accounts.
+    public synchronized Map<Holder, Long> held() {
+        var all = new EnumMap<Holder, Long>(Holder.class);
+        for (var holder : Holder.values()) {
+            all.put(holder, held[holder.ordinal()]);
+        }
+        return all;
+    }
+}
