@@ -92,6 +92,39 @@ class MemoryBudgetTest {
         assertWithinBudget();
     }
 
+    /// The first values lie in tables, and the later ones in the heap. Then the node is a cache.
+    @Test
+    void freedMemoryServesOtherSizes() throws Exception {
+        write(6_000, "a".repeat(20_000), 1);
+        try (var client = connect()) {
+            client.del(
+                    IntStream.range(0, 6_000)
+                            .filter(key -> key % 4 > 0)
+                            .mapToObj(key -> "k" + key)
+                            .toArray(String[]::new));
+            var large = "b".repeat(70_000);
+            for (var key = 0; key < 1_400; key++) {
+                client.set("large" + key, large);
+            }
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(mebibytes(client, "tables")).isLessThan(64));
+            assertThat(client.get("k4")).isEqualTo("a".repeat(20_000));
+
+            client.configSet("maxmemory-policy", "allkeys-lru");
+            write(6_000, "c".repeat(20_000), 1);
+            await().atMost(PATIENCE)
+                    .untilAsserted(() -> assertThat(mebibytes(client, "used")).isGreaterThan(124));
+        }
+        assertWithinBudget();
+    }
+
+    private static long mebibytes(Jedis client, String part) {
+        return Long.parseLong(
+                        client.info("memory")
+                                .replaceAll("(?s).*\nmemory_" + part + ":(\\d+).*", "$1"))
+                >> 20;
+    }
+
     @Test
     void snapshotOfALargeCollectionNeedsNoCopyOfIt() throws Exception {
         var value = "v".repeat(5_000);
