@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// peers come first, and then the requests. Each kind has its own time, so neither starves.
 final class TurnLimit implements StepLimit {
     static final long LEAST_NANOS = 20_000_000;
-    private static final long MOST_NANOS = 100_000_000;
+    private static final long MOST_NANOS = 50_000_000;
 
     /// Requests get the time of this number of syncs, so that a slow disk keeps its throughput.
     private static final int SYNCS = 8;

@@ -29,7 +29,7 @@ class ShortTurnsTest {
     private Intent slow(String name, Runnable meanwhile) {
         return _ -> {
             meanwhile.run();
-            for (var began = System.nanoTime(); System.nanoTime() - began < 101_000_000; ) {
+            for (var began = System.nanoTime(); System.nanoTime() - began < 51_000_000; ) {
                 LockSupport.parkNanos(10_000_000);
             }
             ran.add(name);
