@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import io.minidote.base.ByteTree;
 import io.minidote.base.TreeEntry;
 import io.minidote.crdt.ScoredSet.Scored;
+import io.minidote.crdt.entries.RankEntries;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -10,6 +10,7 @@ import io.minidote.crdt.ScoredSet.Operation;
 import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryUndo;
+import io.minidote.crdt.entries.RankEntries;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +107,9 @@ final class ScoreEditor {
         for (var move : moves.entrySet()) {
             var score = move.getValue().from();
             if (!Double.isNaN(score)) {
-                var rank = RankEntries.rank(base.members().tree(), tree, score, move.getKey());
+                var rank =
+                        RankEntries.rank(
+                                base.members().tree(), tree, Ranking.order(score), move.getKey());
                 tree = tree.remove(rank, rank + 1);
             }
         }
@@ -114,7 +117,7 @@ final class ScoreEditor {
             var member = move.getKey();
             var score = move.getValue().to();
             if (!Double.isNaN(score)) {
-                var rank = RankEntries.rank(names, tree, score, member);
+                var rank = RankEntries.rank(names, tree, Ranking.order(score), member);
                 var reference =
                         RankEntries.reference(
                                 member, RankEntries.first(names, member).equals(member));

@@ -16,6 +16,7 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Sums;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryUndo;
+import io.minidote.crdt.entries.RankEntries;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -260,7 +261,9 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     public OptionalInt rank(Bytes member) {
         var score = members.get(member);
         return score.exists()
-                ? OptionalInt.of(RankEntries.rank(members.tree(), ranks, score.shown(), member))
+                ? OptionalInt.of(
+                        RankEntries.rank(
+                                members.tree(), ranks, Ranking.order(score.shown()), member))
                 : OptionalInt.empty();
     }
 

@@ -19,6 +19,7 @@ import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.entries.EntryImage;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryReader;
+import io.minidote.crdt.entries.RankEntries;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.nio.ByteBuffer;
@@ -388,7 +389,11 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     public ScoredSet readState(CausalReader in) {
         var reader = new EntryReader<>(MemberScore.FORM, "members", in);
         var ranks = new RankEntries.Loader(reader.count());
-        var members = reader.read(ScoredSet.EMPTY.members(), ranks::add);
+        var members =
+                reader.read(
+                        ScoredSet.EMPTY.members(),
+                        (member, score) ->
+                                ranks.add(member, score.exists(), Ranking.order(score.shown())));
         return members.size() == 0 ? ScoredSet.EMPTY : new ScoredSet(members, ranks.build());
     }
 }

@@ -13,6 +13,7 @@ import io.minidote.crdt.ScoredSet.Operation;
 import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.RankEntries;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

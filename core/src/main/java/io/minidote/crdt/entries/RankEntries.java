@@ -1,4 +1,4 @@
-package io.minidote.crdt;
+package io.minidote.crdt.entries;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.ByteWriter;
@@ -9,8 +9,8 @@ import io.minidote.base.TreeEntry;
 import io.minidote.base.TreeLoader;
 import java.nio.ByteBuffer;
 
-/// The entries in the tree of a [Ranking]. A long member is not stored there a second time: its
-/// entry refers to the tree of members.
+/// The entries in a sorted set's tree of scores. A long member is not stored there a second time:
+/// its entry refers to the tree of members.
 ///
 /// ```
 /// short member:  order of the score | member           | no value
@@ -20,24 +20,24 @@ import java.nio.ByteBuffer;
 /// Without the other bytes, the entry means the first member with that place and prefix. Entries
 /// with the same score and prefix are in the order of their whole members, so they are changed by
 /// rank.
-final class RankEntries {
+public final class RankEntries {
     /// A member of at least this length is long. Numbers, UUIDs and SHA-1 sums are shorter.
-    static final int PREFIX = 48;
+    public static final int PREFIX = 48;
 
     private RankEntries() {}
 
-    static boolean isLong(Bytes member) {
+    public static boolean isLong(Bytes member) {
         return member.length() >= PREFIX;
     }
 
-    static Bytes prefix(Bytes member) {
+    public static Bytes prefix(Bytes member) {
         return member.slice(0, PREFIX);
     }
 
     /// The value of a long member's entry.
     ///
     /// @param isFirst whether the member is its own [#first]
-    static Bytes reference(Bytes member, boolean isFirst) {
+    public static Bytes reference(Bytes member, boolean isFirst) {
         var rest = isFirst ? Bytes.EMPTY : member.slice(PREFIX, member.length());
         return Bytes.owning(
                 ByteBuffer.allocate(Integer.BYTES + rest.length())
@@ -47,7 +47,7 @@ final class RankEntries {
     }
 
     /// The first of `members` with the place and the prefix of a long member; else that member.
-    static Bytes first(ByteTree members, Bytes member) {
+    public static Bytes first(ByteTree members, Bytes member) {
         var place = PersistentMap.place(member);
         var prefix = prefix(member);
         var at = members.seek(place, prefix);
@@ -55,7 +55,7 @@ final class RankEntries {
         return found.startsWith(prefix) ? found : member;
     }
 
-    static Bytes member(ByteTree members, TreeEntry entry) {
+    public static Bytes member(ByteTree members, TreeEntry entry) {
         var name = entry.name();
         if (!isLong(name)) {
             return name;
@@ -71,9 +71,8 @@ final class RankEntries {
                 : members.seek(place, name).name();
     }
 
-    /// The rank that a member with this score has, or would get.
-    static int rank(ByteTree members, ByteTree ranks, double score, Bytes member) {
-        var order = Ranking.order(score);
+    /// The rank that a member with this order has, or would get.
+    public static int rank(ByteTree members, ByteTree ranks, long order, Bytes member) {
         if (!isLong(member)) {
             return ranks.seek(order, member).rank();
         }
@@ -101,7 +100,7 @@ final class RankEntries {
     }
 
     /// Builds the tree from all entries of the members, in the order of their names.
-    static final class Loader {
+    public static final class Loader {
         private final TreeLoader tree;
         private final ByteWriter body = new ByteWriter();
 
@@ -110,11 +109,12 @@ final class RankEntries {
 
         private final LongSet places = new LongSet();
 
-        Loader(int count) {
+        public Loader(int count) {
             tree = new TreeLoader(ByteTree.EMPTY, count);
         }
 
-        void add(Bytes member, MemberScore score) {
+        /// @param exists false for the trace of a removed member
+        public void add(Bytes member, boolean exists, long order) {
             body.clear();
             if (isLong(member)) {
                 if (prefix.length() == 0 || !member.startsWith(prefix)) {
@@ -128,12 +128,12 @@ final class RankEntries {
             } else {
                 body.writeBytes(member);
             }
-            if (score.exists()) {
-                tree.add(Ranking.order(score.shown()), body);
+            if (exists) {
+                tree.add(order, body);
             }
         }
 
-        ByteTree build() {
+        public ByteTree build() {
             return tree.build();
         }
     }
