@@ -49,7 +49,7 @@ public final class FailoverGate implements Failover {
     private volatile @Nullable Started started;
     private volatile boolean hasMembers;
     private volatile Action.Admit admit = new Action.Admit(false, false);
-    private volatile Thaw thaw = Thaw.over(System.nanoTime());
+    private volatile StallRecovery recovery = StallRecovery.over(System.nanoTime());
 
     /// A stall that the replica has not been told.
     private volatile Input.@Nullable Stalled untold;
@@ -124,12 +124,12 @@ public final class FailoverGate implements Failover {
 
     @Override
     public boolean hasJustStalled() {
-        return thaw.lasts(System.nanoTime());
+        return recovery.lasts(System.nanoTime());
     }
 
     @Override
     public boolean hasJustFrozen(long connectedAt) {
-        return thaw.hasFrozen(connectedAt, System.nanoTime());
+        return recovery.hasFrozen(connectedAt, System.nanoTime());
     }
 
     @Override
@@ -276,7 +276,7 @@ public final class FailoverGate implements Failover {
         var isFreeze = length.compareTo(FREEZE) > 0 || before != null && before.isFreeze();
         untold = new Input.Stalled(isFreeze);
         admit = new Action.Admit(true, isFreeze || admit.isCatchingUp(), admit.isBehind());
-        thaw = thaw.stalled(System.nanoTime(), length, isFreeze);
+        recovery = recovery.stalled(System.nanoTime(), length, isFreeze);
         epoch.incrementAndGet();
         node.mailbox().nudge();
         LOG.warn(
@@ -343,7 +343,7 @@ public final class FailoverGate implements Failover {
         if (untold == null) {
             admit = decided;
             if (!decided.isCatchingUp()) {
-                thaw = thaw.caughtUp();
+                recovery = recovery.caughtUp();
             }
         }
     }

@@ -184,8 +184,8 @@ public final class Content implements Weighed {
         return of(new Merging(Seen.in(mine), Seen.in(theirs)).merge(node(), other.node(), TOP));
     }
 
-    Content mapped(Shortcut shortcut) {
-        return of(shortcut.map(node()));
+    Content mapped(KeyMapping mapping) {
+        return of(mapping.map(node()));
     }
 
     public boolean hasExactEdits() {

@@ -15,7 +15,7 @@ public record Gap(@Nullable OrderKey parent, int side, long slot, int sign) {
     /// Up to this depth an insert looks for no shorter key.
     static final int SHALLOW = 3;
 
-    /// Chosen slots lie between this number and its negative. The rest is room for [Shortcut]s.
+    /// Chosen slots lie between this number and its negative. The rest is room for [KeyMapping]s.
     private static final long WIDEST = OrderKey.MOST / 2;
 
     /// The free slots that an insert leaves beside its neighbour, if the place is not crowded.
@@ -35,7 +35,7 @@ public record Gap(@Nullable OrderKey parent, int side, long slot, int sign) {
         return SHALLOW + 1 + Integer.SIZE - Integer.numberOfLeadingZeros(count);
     }
 
-    /// Whether it is worth a [Shortcut], which may rewrite the keys of all elements.
+    /// Whether it is worth a [KeyMapping], which may rewrite the keys of all elements.
     boolean isLong(int count) {
         return depth() >= crowded(count) + (int) Math.sqrt(count) / 8;
     }

@@ -56,7 +56,7 @@ public final class Preparation {
     private @Nullable JsonNode root;
 
     /// For the longest key that it has made, if that is long.
-    private @Nullable Shortcut wanted;
+    private @Nullable KeyMapping wanted;
 
     Preparation(Content content, ReplicaId self, int level) {
         isExtended = level >= Content.EXTENDED;
@@ -315,11 +315,11 @@ public final class Preparation {
             var right = at == elements.count() ? null : elements.key(at);
             var gap = Gap.between(left, right, self, elements.count());
             changes.add(new JsonEffect.Insert(target.path, gap, List.copyOf(values)));
-            var spine = gap.parent();
-            if (spine != null
+            var longKey = gap.parent();
+            if (longKey != null
                     && gap.isLong(elements.count())
-                    && (wanted == null || wanted.spine().depth < spine.depth)) {
-                wanted = new Shortcut(target.path, spine);
+                    && (wanted == null || wanted.longKey().depth < longKey.depth)) {
+                wanted = new KeyMapping(target.path, longKey);
             }
         }
     }

@@ -13,11 +13,11 @@ import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The agreement of the replicas on one [Shortcut] at a time in a document.
+/// The agreement of the replicas on one [KeyMapping] at a time in a document.
 ///
-/// An insert with a long key _proposes_ a shortcut. Of concurrent proposals the greatest dot wins.
+/// An insert with a long key _proposes_ a mapping. Of concurrent proposals the greatest dot wins.
 /// When all are stable, no further rival can arrive, and the next insert at any replica _adopts_
-/// the winner. So concurrent adoptions have the same shortcut, and only the first one changes the
+/// the winner. So concurrent adoptions have the same mapping, and only the first one changes the
 /// keys. Until an adoption is stable, the keys of effects and states that have seen none are
 /// mapped, too.
 ///
@@ -29,13 +29,13 @@ public record Shortening(List<Proposal> proposals, @Nullable Adoption adoption) 
     /// Begins the bytes of a state with a shortening. No form of a [Content] has this number.
     private static final int FORM = 3;
 
-    /// The part of an effect that proposes or adopts a shortcut, after its changes.
+    /// The part of an effect that proposes or adopts a mapping, after its changes.
     ///
     /// @param adopts the dot of the proposal; null for a new one
-    public record Step(Shortcut shortcut, @Nullable Dot adopts) {
+    public record Step(KeyMapping mapping, @Nullable Dot adopts) {
 
         void write(CausalWriter out) {
-            shortcut.write(out);
+            mapping.write(out);
             out.writeBoolean(adopts != null);
             if (adopts != null) {
                 out.writeDot(adopts);
@@ -43,34 +43,34 @@ public record Shortening(List<Proposal> proposals, @Nullable Adoption adoption) 
         }
 
         static Step read(CausalReader in) {
-            return new Step(Shortcut.read(in), in.readBoolean() ? in.readDot() : null);
+            return new Step(KeyMapping.read(in), in.readBoolean() ? in.readDot() : null);
         }
     }
 
     /// @param isVoid whether the root was assigned after it. A deleted document drops its stable
     ///   proposal, so a replica that gets a new document before the stability must drop it, too
-    public record Proposal(Dot dot, Shortcut shortcut, boolean isStable, boolean isVoid)
+    public record Proposal(Dot dot, KeyMapping mapping, boolean isStable, boolean isVoid)
             implements Weighed {
 
         private Proposal or(boolean stable, boolean voided) {
-            return new Proposal(dot, shortcut, isStable || stable, isVoid || voided);
+            return new Proposal(dot, mapping, isStable || stable, isVoid || voided);
         }
 
         @Override
         public long weight() {
-            return Weighed.object(10) + dot.weight() + shortcut.weight();
+            return Weighed.object(10) + dot.weight() + mapping.weight();
         }
     }
 
     /// @param dots of the concurrent effects that have adopted the proposal
-    public record Adoption(Dot proposal, Shortcut shortcut, DotSet dots) {
+    public record Adoption(Dot proposal, KeyMapping mapping, DotSet dots) {
 
         private boolean isOf(@Nullable Adoption other) {
             return other != null && other.proposal.equals(proposal);
         }
 
         private Adoption with(DotSet more) {
-            return new Adoption(proposal, shortcut, dots.with(more));
+            return new Adoption(proposal, mapping, dots.with(more));
         }
     }
 
@@ -81,12 +81,12 @@ public record Shortening(List<Proposal> proposals, @Nullable Adoption adoption) 
     /// The step for an effect that inserts elements; null if none is due.
     ///
     /// @param wanted null if the keys of the effect are short
-    @Nullable Step next(@Nullable Shortcut wanted) {
+    @Nullable Step next(@Nullable KeyMapping wanted) {
         if (isEmpty()) {
             return wanted == null ? null : new Step(wanted, null);
         }
         return adoption == null && isAgreed()
-                ? new Step(proposals.getFirst().shortcut, proposals.getFirst().dot)
+                ? new Step(proposals.getFirst().mapping, proposals.getFirst().dot)
                 : null;
     }
 
@@ -99,18 +99,16 @@ public record Shortening(List<Proposal> proposals, @Nullable Adoption adoption) 
         if (adoption == null || adoption.dots.anyMatch(stamp::saw)) {
             return effect; // nearly always
         }
-        var shortcut = adoption.shortcut;
+        var mapping = adoption.mapping;
         return new JsonEffect(
-                effect.changes().stream()
-                        .map(change -> shortcut.map(change, stamp.dot()))
-                        .toList());
+                effect.changes().stream().map(change -> mapping.map(change, stamp.dot())).toList());
     }
 
     /// The content of an earlier state in the keys of this one.
     public Content map(Content content, Shortening earlier) {
         return adoption == null || adoption.isOf(earlier.adoption)
                 ? content
-                : content.mapped(adoption.shortcut);
+                : content.mapped(adoption.mapping);
     }
 
     public Shortening apply(JsonEffect effect, Stamp stamp) {
@@ -129,11 +127,11 @@ public record Shortening(List<Proposal> proposals, @Nullable Adoption adoption) 
         }
         rest.removeIf(each -> Seen.by(stamp).has(each.dot));
         if (step.adopts == null) {
-            rest.add(new Proposal(stamp.dot(), step.shortcut, false, false));
+            rest.add(new Proposal(stamp.dot(), step.mapping, false, false));
             return of(rest, adoption);
         }
         // An adoption of another proposal was stable at the issuer, so it is needed no more.
-        var next = new Adoption(step.adopts, step.shortcut, stamp.dot());
+        var next = new Adoption(step.adopts, step.mapping, stamp.dot());
         return of(rest, adoption != null && adoption.isOf(next) ? adoption.with(next.dots) : next);
     }
 
@@ -204,14 +202,14 @@ public record Shortening(List<Proposal> proposals, @Nullable Adoption adoption) 
         out.writeVarint(proposals.size());
         for (var each : proposals) {
             out.writeDot(each.dot);
-            each.shortcut.write(out);
+            each.mapping.write(out);
             out.writeBoolean(each.isStable);
             out.writeBoolean(each.isVoid);
         }
         out.writeBoolean(adoption != null);
         if (adoption != null) {
             out.writeDot(adoption.proposal);
-            adoption.shortcut.write(out);
+            adoption.mapping.write(out);
             out.writeDots(adoption.dots);
         }
     }
@@ -226,13 +224,13 @@ public record Shortening(List<Proposal> proposals, @Nullable Adoption adoption) 
                         _ ->
                                 new Proposal(
                                         in.readDot(),
-                                        Shortcut.read(in),
+                                        KeyMapping.read(in),
                                         in.readBoolean(),
                                         in.readBoolean()),
                         Proposal::dot);
         var adoption =
                 in.readBoolean()
-                        ? new Adoption(in.readDot(), Shortcut.read(in), in.readDots())
+                        ? new Adoption(in.readDot(), KeyMapping.read(in), in.readDots())
                         : null;
         if (adoption == null ? proposals.isEmpty() : adoption.dots.isEmpty()) {
             throw in.malformed(in.position(), "a proposal or an adoption", "none");
@@ -251,7 +249,7 @@ public record Shortening(List<Proposal> proposals, @Nullable Adoption adoption) 
                         ? 0
                         : Weighed.object(12)
                                 + adoption.proposal.weight()
-                                + adoption.shortcut.weight()
+                                + adoption.mapping.weight()
                                 + adoption.dots.weight());
     }
 }

@@ -26,12 +26,12 @@ import io.minidote.benchmark.measurement.Security;
 import io.minidote.benchmark.measurement.Sets;
 import io.minidote.benchmark.measurement.Shards;
 import io.minidote.benchmark.measurement.Sites;
+import io.minidote.benchmark.measurement.SnapshotCost;
 import io.minidote.benchmark.measurement.StartUp;
 import io.minidote.benchmark.measurement.StrongWrites;
 import io.minidote.benchmark.measurement.Sweep;
 import io.minidote.benchmark.measurement.Texts;
 import io.minidote.benchmark.measurement.Throughput;
-import io.minidote.benchmark.measurement.Upkeep;
 import io.minidote.benchmark.measurement.Verify;
 import io.minidote.benchmark.measurement.Workbench;
 import io.minidote.benchmark.report.Chart;
@@ -88,7 +88,7 @@ public final class Bench {
                     new Metadata(),
                     new Parts());
     private static final List<Measurement> CURVES =
-            List.of(new Keys(), new Connections(), new Sets(), new Upkeep(), new Aging());
+            List.of(new Keys(), new Connections(), new Sets(), new SnapshotCost(), new Aging());
     private static final List<Guaranteeing> SYSTEMS =
             List.of(
                     new Minidote(),

@@ -250,7 +250,7 @@ public final class Workbench implements AutoCloseable {
     }
 
     /// A snapshot that one round has begun must not take processor time from the next, which may be
-    /// that of another system. [Upkeep] measures the cost of snapshots.
+    /// that of another system. [SnapshotCost] measures the cost of snapshots.
     private static void awaitQuiet(List<? extends Named> systems)
             throws IOException, InterruptedException {
         for (var system : systems) {

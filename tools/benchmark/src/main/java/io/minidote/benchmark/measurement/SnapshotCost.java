@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /// Updates per second of a node while it writes one snapshot after the other and prunes its log,
 /// beside one with default settings.
-public record Upkeep() implements Measurement {
+public record SnapshotCost() implements Measurement {
 
     private static final int CLIENTS = 50;
     private static final int PIPELINE = 16;

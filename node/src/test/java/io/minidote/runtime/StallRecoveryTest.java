@@ -5,11 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-class ThawTest {
+class StallRecoveryTest {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final Duration SHORT = Duration.ofSeconds(2);
 
-    private final Thaw frozen = Thaw.over(0).stalled(10 * SECOND, Duration.ofSeconds(4), true);
+    private final StallRecovery frozen =
+            StallRecovery.over(0).stalled(10 * SECOND, Duration.ofSeconds(4), true);
 
     @Test
     void aFreezeCountsUntilTheNodeHasCaughtUpAndASecondHasPassed() {
@@ -35,6 +36,6 @@ class ThawTest {
         assertThat(later.hasFrozen(0, 20 * SECOND)).isFalse();
         assertThat(later.lasts(20 * SECOND)).isTrue();
         assertThat(later.lasts(21 * SECOND)).isFalse();
-        assertThat(Thaw.over(0).lasts(0)).isFalse();
+        assertThat(StallRecovery.over(0).lasts(0)).isFalse();
     }
 }

@@ -9,24 +9,24 @@ import java.util.List;
 
 /// Maps the order keys of one array to others with the same order and the same dots.
 ///
-/// The steps of a long key, the _spine_, become neighbours below its first step. Each appears
-/// twice: as the parent of the keys that branch off before the spine, and of those behind it. The
-/// other keys below the first step move aside by some slots. No key gets more steps. The mapping
-/// does not depend on a state, so it also fits the keys of concurrent inserts.
+/// The steps of a long key become neighbours below its first step. Each appears twice: as the
+/// parent of the keys that branch off before the long key, and of those behind it. The other keys
+/// below the first step move aside by some slots. No key gets more steps. The mapping does not
+/// depend on a state, so it also fits the keys of concurrent inserts.
 ///
 /// @param path of the array
-/// @param spine has at least two steps
-public record Shortcut(List<PathStep> path, OrderKey spine) implements Weighed {
+/// @param longKey has at least two steps
+public record KeyMapping(List<PathStep> path, OrderKey longKey) implements Weighed {
 
     OrderKey map(OrderKey key) {
-        var shared = key.sharedSteps(spine);
+        var shared = key.sharedSteps(longKey);
         if (shared == 0 || key.depth == 0) {
             return key;
         }
         var chain = key.chain();
         var kept = Math.max(1, shared - 1);
-        var base = shared == 1 ? chain.get(1) : spine.upTo(1);
-        var distance = Integer.signum(key.compareTo(spine)) * (spine.depth + 1L - shared);
+        var base = shared == 1 ? chain.get(1) : longKey.upTo(1);
+        var distance = Integer.signum(key.compareTo(longKey)) * (longKey.depth + 1L - shared);
         var mapped = chain.get(kept).below(chain.getFirst(), base.side, base.slot + distance);
         for (var step : chain.subList(kept + 1, chain.size())) {
             mapped = step.below(mapped, step.side, step.slot);
@@ -77,7 +77,7 @@ public record Shortcut(List<PathStep> path, OrderKey spine) implements Weighed {
         var children = array.children;
         var pieces = children.pieces();
         if (pieces != null && array.value().isArray()) {
-            var top = spine.upTo(0);
+            var top = longKey.upTo(0);
             var first = LeafTree.last(pieces, leaf -> leaf.firstKey().upTo(0).compareTo(top) < 0);
             var last = LeafTree.last(pieces, leaf -> leaf.firstKey().upTo(0).compareTo(top) <= 0);
             var packer = children.begin(first);
@@ -105,20 +105,20 @@ public record Shortcut(List<PathStep> path, OrderKey spine) implements Weighed {
 
     void write(CausalWriter out) {
         PathStep.writePath(path, out);
-        OrderKey.write(spine, 0, out);
+        OrderKey.write(longKey, 0, out);
     }
 
-    static Shortcut read(CausalReader in) {
+    static KeyMapping read(CausalReader in) {
         var path = PathStep.readPath(in);
-        var spine = OrderKey.readWhole(null, in);
-        if (spine.depth == 0) {
-            throw in.malformed(in.position(), "a key with several steps", spine.toString());
+        var longKey = OrderKey.readWhole(null, in);
+        if (longKey.depth == 0) {
+            throw in.malformed(in.position(), "a key with several steps", longKey.toString());
         }
-        return new Shortcut(path, spine);
+        return new KeyMapping(path, longKey);
     }
 
     @Override
     public long weight() {
-        return Weighed.object(8) + Weighed.list(path) + spine.weight();
+        return Weighed.object(8) + Weighed.list(path) + longKey.weight();
     }
 }

@@ -7,22 +7,22 @@ import java.time.Duration;
 ///
 /// After a freeze it lasts until the node has caught up: on a busy machine, a door may get no
 /// processor within a fixed time.
-record Thaw(long began, boolean followsFreeze, boolean awaitsCatchUp) {
+record StallRecovery(long began, boolean followsFreeze, boolean awaitsCatchUp) {
     private static final long LEAST_NANOS = Duration.ofSeconds(1).toNanos();
 
     /// The state without any stall.
-    static Thaw over(long now) {
-        return new Thaw(now - LEAST_NANOS, false, false);
+    static StallRecovery over(long now) {
+        return new StallRecovery(now - LEAST_NANOS, false, false);
     }
 
     /// A short stall does not hide a freeze whose requests may still be unread.
-    Thaw stalled(long now, Duration length, boolean isFreeze) {
+    StallRecovery stalled(long now, Duration length, boolean isFreeze) {
         var continuesFreeze = followsFreeze && lasts(now - length.toNanos());
-        return new Thaw(now, isFreeze || continuesFreeze, isFreeze || awaitsCatchUp);
+        return new StallRecovery(now, isFreeze || continuesFreeze, isFreeze || awaitsCatchUp);
     }
 
-    Thaw caughtUp() {
-        return new Thaw(began, followsFreeze, false);
+    StallRecovery caughtUp() {
+        return new StallRecovery(began, followsFreeze, false);
     }
 
     boolean lasts(long now) {
