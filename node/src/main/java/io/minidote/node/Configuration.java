@@ -52,6 +52,13 @@ public final class Configuration {
     private static final String DEFAULT = "default";
     private static final String PREFIX = "MINIDOTE_";
 
+    /// Variables with this prefix replace defaults, so the file overrides them. The container image
+    /// sets them.
+    private static final String DEFAULT_PREFIX = PREFIX + "DEFAULT_";
+
+    /// Names the file that is read if it exists, and the folder has no [#FILE].
+    private static final String DEFAULT_FILE = DEFAULT_PREFIX + "CONFIG";
+
     /// Variables of the launcher, which are no settings.
     private static final List<String> LAUNCHER =
             List.of("MINIDOTE_JAVA_HOME", "MINIDOTE_JAVA_OPTS", "MINIDOTE_BUILD");
@@ -95,10 +102,14 @@ public final class Configuration {
             Map<String, String> environment,
             Map<String, String> flags)
             throws IOException {
-        var path = file.orElse(folder.resolve(FILE));
+        var local = folder.resolve(FILE);
+        var fallback = environment.getOrDefault(DEFAULT_FILE, "");
+        var usesFallback =
+                !fallback.isEmpty() && !Files.exists(local) && !Files.notExists(Path.of(fallback));
+        var path = file.orElse(usesFallback ? Path.of(fallback) : local);
         return load(
                 path,
-                file.isPresent() || Files.exists(path)
+                file.isPresent() || usesFallback || Files.exists(path)
                         ? ConfigurationFile.read(path, file.isPresent() ? "--config " : "")
                         : Map.of(),
                 environment,
@@ -131,12 +142,15 @@ public final class Configuration {
             var variable = entry.getKey();
             if (!variable.startsWith(PREFIX)
                     || LAUNCHER.contains(variable)
+                    || variable.equals(DEFAULT_FILE)
                     || (variable + "=" + entry.getValue()).matches(KUBERNETES)) {
                 continue;
             }
             var setting =
                     Setting.ALL.stream()
-                            .filter(each -> each.variable().equals(variable))
+                            .filter(each ->
+                                    each.variable()
+                                            .equals(variable.replace(DEFAULT_PREFIX, PREFIX)))
                             .findFirst();
             if (setting.isEmpty()) {
                 var variables = Setting.ALL.stream().map(Setting::variable).toList();
@@ -146,7 +160,9 @@ public final class Configuration {
             }
             var source = "environment " + variable;
             var value = setting.get().parse(entry.getValue(), source);
-            chosen.put(setting.get().key(), new Chosen(value, source));
+            if (!variable.startsWith(DEFAULT_PREFIX) || !chosen.containsKey(setting.get().key())) {
+                chosen.put(setting.get().key(), new Chosen(value, source));
+            }
         }
     }
 

@@ -27,7 +27,7 @@ final class ConfigurationFile {
             throw new WrongConfiguration(
                     "%s%s is a folder, but must be a file of settings".formatted(option, path));
         }
-        if (!Files.exists(path)) {
+        if (Files.notExists(path)) {
             throw new WrongConfiguration("%s%s: there is no such file".formatted(option, path));
         }
         var chosen = new TreeMap<String, Chosen>();

@@ -1,12 +1,12 @@
 package io.minidote.node;
 
 import io.minidote.base.DurationText;
+import io.minidote.base.SizeText;
 import io.minidote.clock.ReplicaId;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import io.minidote.state.KeyPrefix;
 import io.minidote.state.StrongRule;
-import java.math.BigInteger;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,9 +27,7 @@ import java.util.stream.Collectors;
 /// @param print what `parse` reads again
 record SettingType<T>(String right, Function<String, T> parse, Function<T, String> print) {
 
-    private static final Pattern BYTES =
-            Pattern.compile("([0-9]{1,15}) ?(?:(B)|([KMGT])(I?B)?)?", Pattern.CASE_INSENSITIVE);
-    private static final Pattern SHARE = Pattern.compile("([0-9]{1,3}) ?%");
+    private static final Pattern SHARE = Pattern.compile(SizeText.NUMBER + " ?%");
     private static final List<String> SIZES = List.of("B", "KiB", "MiB", "GiB", "TiB");
 
     static final long KIB = 1 << 10;
@@ -214,9 +212,11 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
                 text -> {
                     var share = SHARE.matcher(text);
                     if (share.matches()) {
-                        var percent = Integer.parseInt(share.group(1));
-                        require(percent >= 1 && percent <= 100);
-                        return new Amount.Share(percent);
+                        var percent = Double.parseDouble(share.group(1));
+                        require(percent >= 0.1 && percent <= 100);
+                        return percent == Math.rint(percent)
+                                ? new Amount.Share((int) percent)
+                                : new Amount.FractionalShare(percent);
                     }
                     var bytes = parseBytes(text);
                     require(bytes >= least && bytes <= MOST);
@@ -226,6 +226,7 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
                         switch (amount) {
                             case Amount.Fixed(var bytes) -> printBytes(bytes);
                             case Amount.Share(var percent) -> percent + " %";
+                            case Amount.FractionalShare(var percent) -> percent + " %";
                         });
     }
 
@@ -300,17 +301,8 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
         return text.equals("true");
     }
 
-    /// `64 MiB` and, as in Redis, `64mb` for the same and `64m` for 64,000,000.
     static long parseBytes(String text) {
-        var match = BYTES.matcher(text);
-        require(match.matches());
-        var number = Long.parseLong(match.group(1));
-        if (match.group(3) == null) {
-            return number;
-        }
-        var power = "KMGT".indexOf(match.group(3).toUpperCase(Locale.ROOT)) + 1;
-        var unit = BigInteger.valueOf(match.group(4) == null ? 1000 : 1024).pow(power);
-        return Math.multiplyExact(number, unit.longValueExact());
+        return SizeText.parse(text).orElseThrow(IllegalArgumentException::new);
     }
 
     static String printBytes(long bytes) {

@@ -46,7 +46,11 @@ class SettingsPageTest {
         return "| `%s` | %s | %s |%n"
                 .formatted(
                         setting.key(),
-                        text.isEmpty() ? "none" : "`" + text + "`",
+                        setting == Setting.MEMORY_MAX
+                                ? "[by the memory](#defaults-that-follow-the-memory), or `"
+                                        + text
+                                        + "`"
+                                : text.isEmpty() ? "none" : "`" + text + "`",
                         setting.meaning());
     }
 }

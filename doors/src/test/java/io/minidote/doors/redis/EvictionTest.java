@@ -144,6 +144,9 @@ class EvictionTest {
     @Test
     void aLowerLimitHolds() throws IOException {
         fill(a, "k", 0, 100);
+        assertThat(a.ask("CONFIG", "SET", "maxmemory", "1.5 KiB", "search.timeout", "0.25s"))
+                .isEqualTo("+OK");
+        assertThat(a.ask("CONFIG", "GET", "maxmemory", "search.timeout")).contains("1536", "250");
         assertThat(a.ask("CONFIG", "SET", "maxmemory", "50kb")).isEqualTo("+OK");
         assertThat(a.ask("SET", "more", "x")).startsWith("-OOM ");
         assertThat(a.ask("DEL", "k1")).isEqualTo(":1");

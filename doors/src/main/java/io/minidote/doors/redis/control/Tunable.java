@@ -2,6 +2,7 @@ package io.minidote.doors.redis.control;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.DurationText;
+import io.minidote.base.SizeText;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.pubsub.KeyEvents;
 import io.minidote.doors.redis.statistics.CommandStats;
@@ -9,9 +10,7 @@ import io.minidote.doors.redis.statistics.SlowLog;
 import io.minidote.eviction.EvictionPolicy;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -36,8 +35,6 @@ public record Tunable(
 
     private static final Pattern NAME = Pattern.compile("[^,\\s]+");
 
-    private static final Pattern MEMORY = Pattern.compile("([0-9]{1,15})([kmg]?b?)");
-
     static final List<Tunable> ALL =
             List.of(
                     new Tunable(
@@ -56,7 +53,8 @@ public record Tunable(
                             "maxmemory",
                             Tunable::wrongMemory,
                             door -> Long.toString(door.eviction().limit(door.options().memory())),
-                            (door, text) -> door.eviction().lowerLimit(bytes(text).orElseThrow())),
+                            (door, text) ->
+                                    door.eviction().lowerLimit(SizeText.parse(text).orElseThrow())),
                     new Tunable(
                             "timeout",
                             (_, text) -> wrong(text, 0, Integer.MAX_VALUE),
@@ -89,7 +87,8 @@ public record Tunable(
                             "proto-max-bulk-len",
                             Tunable::wrongLength,
                             door -> Integer.toString(door.largestValue()),
-                            (door, text) -> door.limitValues((int) bytes(text).orElseThrow())),
+                            (door, text) ->
+                                    door.limitValues((int) SizeText.parse(text).orElseThrow())),
                     new Tunable(
                             "sentinel-masters",
                             (_, text) ->
@@ -192,7 +191,7 @@ public record Tunable(
 
     /// The memory of the process is divided when the node starts, so the limit can only be lowered.
     private static Optional<String> wrongMemory(DoorContext door, String text) {
-        var bytes = bytes(text);
+        var bytes = SizeText.parse(text);
         var most = door.options().memory();
         if (bytes.isEmpty()) {
             return Optional.of("argument must be a memory value");
@@ -206,7 +205,7 @@ public record Tunable(
 
     /// The other limits follow from `limit.value` when the node starts, so no value may be larger.
     private static Optional<String> wrongLength(DoorContext door, String text) {
-        var bytes = bytes(text);
+        var bytes = SizeText.parse(text);
         var most = door.options().limits().bulk();
         if (bytes.isEmpty()) {
             return Optional.of("argument must be a memory value");
@@ -216,28 +215,6 @@ public record Tunable(
                         "larger values need limit.value, set at every node when it starts; here it is %d"
                                 .formatted(most))
                 : wrong(Long.toString(bytes.getAsLong()), Math.min(LEAST_VALUE, most), most);
-    }
-
-    /// As `redis.conf` has it: `512mb`.
-    private static OptionalLong bytes(String text) {
-        var matcher = MEMORY.matcher(text.toLowerCase(Locale.ROOT));
-        if (!matcher.matches()) {
-            return OptionalLong.empty();
-        }
-        var unit =
-                switch (matcher.group(2)) {
-                    case "k" -> 1_000L;
-                    case "kb" -> 1L << 10;
-                    case "m" -> 1_000_000L;
-                    case "mb" -> 1L << 20;
-                    case "g" -> 1_000_000_000L;
-                    case "gb" -> 1L << 30;
-                    default -> 1L;
-                };
-        var number = Long.parseLong(matcher.group(1));
-        return number > Long.MAX_VALUE / unit
-                ? OptionalLong.empty()
-                : OptionalLong.of(number * unit);
     }
 
     public static Optional<Tunable> named(String name) {
