@@ -110,7 +110,8 @@ class TortureTest {
                         "✓ strong writes",
                         "✓ P15 failover",
                         "✓ P16 copies",
-                        "P11 bounded      not judged")
+                        "P11 bounded      untested")
+                .containsPattern("n1 +threads +[-1-9]")
                 .containsPattern("✓ P8 available .*\\([1-9].* times while cut off")
                 .containsPattern("kill +[1-9][0-9]* times")
                 .containsPattern("partition +[1-9][0-9]* times");
@@ -141,6 +142,7 @@ class TortureTest {
                         4,
                         kinds,
                         !privileged,
+                        false,
                         !privileged,
                         privileged,
                         Optional.of(folder.resolve("run")),

@@ -42,6 +42,7 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  minidote torture",
             "  minidote torture --time 10min --seed 42",
+            "  minidote torture --time 30min --full",
             "  minidote torture --nodes 5 --clients 20 --faults kill,partition,wipe",
             "  minidote torture --keep --folder ./run"
         })
@@ -111,6 +112,11 @@ public final class TortureCommand implements PluginCommand {
     private boolean noStrong;
 
     @Option(
+            names = "--full",
+            description = "Give each node process 512 MiB, and keep it nearly full of data.")
+    private boolean full;
+
+    @Option(
             names = "--tls",
             description = "Nodes speak TLS with each other, with a certificate made for this run.")
     private boolean tls;
@@ -143,6 +149,7 @@ public final class TortureCommand implements PluginCommand {
                         clients,
                         kinds(),
                         !noStrong,
+                        full,
                         tls,
                         !unprivileged,
                         emptyFolder(),

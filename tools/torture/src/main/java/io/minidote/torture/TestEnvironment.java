@@ -75,22 +75,21 @@ final class TestEnvironment implements AutoCloseable {
 
     /// Makes the network and the disks; starts no nodes.
     ///
-    /// @param tls whether nodes use TLS between each other
     /// @param slows whether the run has slow links
     static TestEnvironment make(
-            NodeNames cast, Machine machine, Path folder, boolean tls, boolean slows)
+            NodeNames cast, Machine machine, Path folder, TortureOptions options, boolean slows)
             throws IOException, InterruptedException {
         var settings =
-                tls
+                options.tls()
                         ? ClusterCertificate.make(folder.resolve("certificates")).settings()
                         : Map.<String, String>of();
         var network =
                 machine.can(Ability.NETWORKS)
                         ? Namespaces.make(cast.outside(), cast.embedded())
                         : AdminCuts.make(cast.outside(), cast.embedded(), slows);
-        var disks = new SmallDisks(folder, machine.can(Ability.SMALL_DISKS));
+        var disks = new SmallDisks(folder, machine.can(Ability.SMALL_DISKS), options.full());
         var clocks = new Clocks(folder, machine.fakeClock());
-        var nodes = new Nodes(network, disks, clocks, folder, settings);
+        var nodes = new Nodes(network, disks, clocks, folder, settings, options.full());
         var arena =
                 new FaultTarget(
                         cast,

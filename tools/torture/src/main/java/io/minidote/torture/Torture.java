@@ -9,6 +9,7 @@ import io.minidote.torture.environment.Chance;
 import io.minidote.torture.environment.DeadRuns;
 import io.minidote.torture.environment.Leftovers;
 import io.minidote.torture.environment.NodeNames;
+import io.minidote.torture.environment.Nodes;
 import io.minidote.torture.fault.FaultKind;
 import io.minidote.torture.fault.FaultRecord;
 import io.minidote.torture.fault.Machine;
@@ -18,6 +19,7 @@ import io.minidote.torture.verdict.Agreement;
 import io.minidote.torture.verdict.Availability;
 import io.minidote.torture.verdict.Judge;
 import io.minidote.torture.verdict.Report;
+import io.minidote.torture.verdict.ResourceUsage;
 import io.minidote.torture.verdict.SearchComparison;
 import io.minidote.torture.verdict.Verdict;
 import java.io.IOException;
@@ -121,7 +123,7 @@ public final class Torture {
                         cast,
                         machine.forFaults(kinds),
                         folder,
-                        options.tls(),
+                        options,
                         kinds.contains(FaultKind.SLOW_LINK));
         var ended = false;
         var keep = true;
@@ -139,7 +141,13 @@ public final class Torture {
                     options.tls() ? ", and speak TLS with each other" : "",
                     options.seed(),
                     folder);
-            var held = torture(site, kinds, folder);
+            var background = new ArrayList<Runnable>();
+            if (options.full()) {
+                var filler = new FillLoad(site.arena(), new Chance(options.seed()));
+                say("filled the nodes with %d MiB of data", filler.fill() >> 20);
+                background.add(filler);
+            }
+            var held = torture(site, kinds, background, folder);
             ended = true;
             keep = options.keep() || !held;
             return held;
@@ -180,7 +188,8 @@ public final class Torture {
         return able;
     }
 
-    private boolean torture(TestEnvironment site, Set<FaultKind> kinds, Path folder)
+    private boolean torture(
+            TestEnvironment site, Set<FaultKind> kinds, List<Runnable> background, Path folder)
             throws IOException, InterruptedException {
         var history = folder.resolve("history.jsonl");
         var about =
@@ -214,9 +223,18 @@ public final class Torture {
                             site.arena().turnstiles(),
                             chance.split(),
                             searches));
+            var usage =
+                    new ResourceUsage(
+                            options.time(), options.full() ? Nodes.MEMORY : Long.MAX_VALUE);
+            all.add(
+                    new ResourceSampler(
+                            site.arena(), site.embedded().node(), recorder::now, usage));
+            all.addAll(background);
             live(all, nemesis, recorder);
+            report.add(usage);
             report.struck(nemesis.struck());
-            report.add(Availability.judge(cast, nemesis.struck(), recorder.asked()));
+            report.add(
+                    Availability.judge(cast, nemesis.struck(), recorder.asked(), options.full()));
             report.add(durable(nemesis));
             report.add(searches.judge());
             heal(site, recorder, report);

@@ -14,6 +14,7 @@ import java.util.Set;
 ///   and leaves
 /// @param kinds the faults that may happen, if the machine can produce them
 /// @param strong whether as many further clients write strong keys
+/// @param full whether the node processes have 512 MiB, and are kept nearly full
 /// @param tls whether nodes use TLS between each other
 /// @param privileged whether to use abilities that need root
 /// @param folder for all files of the run; a new temporary folder if empty
@@ -25,6 +26,7 @@ public record TortureOptions(
         int clients,
         Set<FaultKind> kinds,
         boolean strong,
+        boolean full,
         boolean tls,
         boolean privileged,
         Optional<Path> folder,

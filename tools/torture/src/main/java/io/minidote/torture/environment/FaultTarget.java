@@ -115,10 +115,20 @@ public record FaultTarget(
         while (!serves(node)) {
             if (Instant.now().isAfter(until)) {
                 throw new NotNow(
-                        "%s has not joined within %d s".formatted(node, JOINING.toSeconds()));
+                        "%s has not joined within %d s: %s"
+                                .formatted(node, JOINING.toSeconds(), lastAnswer(node)));
             }
             Thread.sleep(LOOK_AGAIN);
         }
+    }
+
+    private String lastAnswer(String node) {
+        return nodes.running(node)
+                .map(process ->
+                        process.probe("MINIDOTE.CLOCK") instanceof Reply.Failure(var why)
+                                ? why
+                                : "it serves now")
+                .orElse("it does not run");
     }
 
     /// Whether the node serves clients.

@@ -38,6 +38,13 @@ public final class Nodes implements AutoCloseable {
                     "snapshot.every", "10s",
                     "log.retention.bytes", "1MiB");
 
+    /// The memory of a node process that is kept full, in bytes.
+    public static final long MEMORY = 512L << 20;
+
+    /// With the small limits, full nodes would write snapshots all the time.
+    private static final Map<String, String> FULL =
+            Map.of("snapshot.log-bytes", "32MiB", "snapshot.every", "30s");
+
     /// The exit codes of a node that was told to end: after its start is complete, and before.
     private static final List<Integer> ASKED = List.of(0, 143);
 
@@ -60,13 +67,24 @@ public final class Nodes implements AutoCloseable {
     private final Clocks clocks;
     private final Path logs;
     private final SequencedMap<String, String> settings = new TreeMap<>(SMALL);
+    private final boolean full;
     private boolean closing;
     private long starts;
 
     /// @param logs the folder for the logs of all nodes
     /// @param more additional settings of all nodes
+    /// @param full whether each node has only [#MEMORY]
     public Nodes(
-            Network network, SmallDisks disks, Clocks clocks, Path logs, Map<String, String> more) {
+            Network network,
+            SmallDisks disks,
+            Clocks clocks,
+            Path logs,
+            Map<String, String> more,
+            boolean full) {
+        this.full = full;
+        if (full) {
+            settings.putAll(FULL);
+        }
         this.network = network;
         this.disks = disks;
         this.clocks = clocks;
@@ -100,6 +118,13 @@ public final class Nodes implements AutoCloseable {
                         logs.resolve(name + ".log"));
         var surroundings = network.around(name).with(clocks.around(name)).with(POISONING);
         var all = new ArrayList<>(arguments);
+        if (full) {
+            surroundings =
+                    surroundings.with(
+                            new Surroundings(
+                                    List.of("env", "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=" + MEMORY)));
+            all.add("--memory-total=" + MEMORY); // for a start without the launcher
+        }
         settings.forEach(
                 (key, value) -> all.add("--%s=%s".formatted(key.replace('.', '-'), value)));
         members.put(name, new Member(place, surroundings, List.copyOf(all)));

@@ -17,27 +17,34 @@ public final class SmallDisks implements AutoCloseable {
 
     private static final int MIB = 1 << 20;
     private static final String SIZE = "192m";
+    private static final String SIZE_FOR_FULL_NODES = "1g";
     private static final String BALLAST = "ballast";
 
     private final Path folder;
     private final boolean mounting;
+    private final String size;
     private final List<Path> mounted = new ArrayList<>();
     private boolean keep;
 
     /// @param folder that contains the folders of all nodes
-    public SmallDisks(Path folder, boolean mounting) {
+    public SmallDisks(Path folder, boolean mounting, boolean forFullNodes) {
+        size = forFullNodes ? SIZE_FOR_FULL_NODES : SIZE;
         this.folder = folder;
         this.mounting = mounting;
     }
 
     /// The command that mounts a small disk.
     public static String[] mount(Path place) {
+        return mount(place, SIZE);
+    }
+
+    private static String[] mount(Path place, String size) {
         return new String[] {
             "mount",
             "-t",
             "tmpfs",
             "-o",
-            "size=" + SIZE,
+            "size=" + size,
             DeadRuns.PREFIX + DeadRuns.number(),
             place.toString()
         };
@@ -49,13 +56,13 @@ public final class SmallDisks implements AutoCloseable {
     synchronized Path make(String node) throws IOException, InterruptedException {
         var place = Files.createDirectories(disk(node));
         if (mounting && !mounted.contains(place)) {
-            Shell.run(mount(place));
+            Shell.run(mount(place, size));
             mounted.add(place);
         }
         return data(node);
     }
 
-    Path data(String node) {
+    public Path data(String node) {
         return disk(node).resolve("data");
     }
 

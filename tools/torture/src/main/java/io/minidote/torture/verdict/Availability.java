@@ -16,12 +16,18 @@ import java.util.List;
 /// its first reply after such a fault. Faults of links, clocks and other nodes are no exception,
 /// even if they cut the node off from all others.
 ///
+/// A full node may also answer `LOADING` from the beginning of a merge in place until it serves
+/// again.
+///
 /// The limit is the timeout of the client.
 public final class Availability {
 
     /// After a fault of its disk or process, a node may refuse requests for this time, even if it
     /// has replied to some already.
     private static final Duration SETTLING = Duration.ofSeconds(5);
+
+    /// The longest pause for a merge in place and the catch-up after it.
+    private static final Duration MERGING = Duration.ofSeconds(60);
 
     private final NodeNames cast;
     private final List<FaultRecord> struck;
@@ -34,15 +40,17 @@ public final class Availability {
         this.struck = struck;
     }
 
-    public static Verdict judge(NodeNames cast, List<FaultRecord> struck, List<Asked> asked) {
+    /// @param areFull whether the nodes lack memory for a second state
+    public static Verdict judge(
+            NodeNames cast, List<FaultRecord> struck, List<Asked> asked, boolean areFull) {
         var judge = new Availability(cast, struck);
         for (var node : cast.steady()) {
-            judge.judge(
-                    node,
+            var requests =
                     asked.stream()
                             .filter(one -> one.node().equals(node))
                             .sorted(Comparator.comparing(Asked::to))
-                            .toList());
+                            .toList();
+            judge.judge(node, areFull ? withoutMerges(requests) : requests);
         }
         return new Verdict(
                 "P8 available",
@@ -50,6 +58,24 @@ public final class Availability {
                         .formatted(judge.alone),
                 judge.looks,
                 judge.findings);
+    }
+
+    private static List<Asked> withoutMerges(List<Asked> asked) {
+        var rest = new ArrayList<Asked>();
+        Duration began = null;
+        for (var one : asked) {
+            if (began == null && one.trouble().contains(" in place")) {
+                began = one.to();
+            } else if (began != null && one.answered() && one.from().compareTo(began) > 0) {
+                began = null;
+            }
+            if (began == null
+                    || !one.trouble().contains("LOADING")
+                    || one.to().compareTo(began.plus(MERGING)) > 0) {
+                rest.add(one);
+            }
+        }
+        return rest;
     }
 
     /// @param asked the requests to this node, in the order of their replies

@@ -51,9 +51,10 @@ enum Promise {
             "P10 identity",
             "LostUpdates"),
     BOUNDED(
-            "P11 bounded",
-            "a run has too little data to reach limits of memory or queues",
-            Set.of()),
+            ResourceUsage.BOUNDED,
+            "growth is judged from 6 min on; queues are not",
+            Set.of(),
+            ResourceUsage.BOUNDED),
     INTACT(
             "P12 intact",
             "tests repairs after a crash, but no damaged bytes",

@@ -29,6 +29,7 @@ public final class Report {
     private final List<Verdict> verdicts = new ArrayList<>();
     private final List<Timeline.Failure> failures = new ArrayList<>();
     private final List<String> counts = new ArrayList<>();
+    private String resources = "";
     private Duration time = Duration.ZERO;
 
     /// @param kinds the faults that were possible in this run
@@ -48,6 +49,11 @@ public final class Report {
 
     public void add(Verdict verdict) {
         verdicts.add(verdict);
+    }
+
+    public void add(ResourceUsage usage) {
+        resources = usage.table();
+        add(usage.judge());
     }
 
     public long happened(FaultKind kind) {
@@ -125,7 +131,7 @@ public final class Report {
             text.append("  ").append(line(kind)).append('\n');
         }
         counts.forEach(count -> text.append(count).append('\n'));
-        text.append("checks:\n");
+        text.append(resources).append("checks:\n");
         verdicts.forEach(verdict -> text.append(verdict.text()).append('\n'));
         text.append("promises:\n");
         var happened = new EnumMap<FaultKind, Long>(FaultKind.class);

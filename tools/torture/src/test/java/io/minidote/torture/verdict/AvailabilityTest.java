@@ -66,8 +66,29 @@ class AvailabilityTest {
         assertThat(after.held()).isFalse();
     }
 
+    @Test
+    void onlyAFullNodeMayPauseForAMergeAndNotForLong() {
+        var merging = "refused with LOADING merging the state of n2 in place";
+        var loading = "refused with LOADING catching up";
+        var asked =
+                List.of(
+                        asked(1, 2, merging),
+                        asked(3, 4, loading),
+                        asked(5, 6, "no answer"),
+                        asked(7, 8, ""),
+                        asked(9, 10, loading),
+                        asked(11, 12, merging),
+                        asked(80, 81, merging));
+        assertThat(Availability.judge(CAST, List.of(), asked, true).findings())
+                .containsExactly(
+                        "n1, asked at 5.0 s: no answer",
+                        "n1, asked at 9.0 s: " + loading,
+                        "n1, asked at 80.0 s: " + merging);
+        assertThat(Availability.judge(CAST, List.of(), asked, false).findings()).hasSize(6);
+    }
+
     private static Verdict judge(List<FaultRecord> struck, Asked... asked) {
-        return Availability.judge(CAST, struck, List.of(asked));
+        return Availability.judge(CAST, struck, List.of(asked), false);
     }
 
     private static Asked asked(int from, int to, String trouble) {
