@@ -107,6 +107,7 @@ public record Serve(Optional<Path> file, Map<String, String> flags, boolean stop
                         .ifPresent(replica -> out.println(ready(configuration, server, replica)));
                 out.flush();
                 memory.guard(server);
+                ServiceManager.reportStart(environment, server.node());
                 server.replica().ifPresent(replica -> WarmUp.watch(server.node(), replica));
                 server.awaitEnd();
             } finally {
