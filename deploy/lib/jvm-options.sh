@@ -1,19 +1,61 @@
 # Reads conf/jvm.options. Sourced by bin/minidote.
 
+# Sets `lines` to those of the file $1, which may have any line ends, in UTF-8 or UTF-16.
+read_lines() {
+    local text IFS=$'\n'
+    if [ -d "$1" ] || [ ! -r "$1" ]; then
+        say "minidote: $1 is no file that this user can read"
+        exit 2
+    fi
+    # This succeeds at a zero byte, which only UTF-16 has.
+    if IFS='' read -r -d '' text <"$1"; then
+        case $text in
+            $'\xff\xfe'* | $'\xfe\xff'*) text=$(iconv -f UTF-16 -t UTF-8 "$1") ;;
+            *) text=$(tr -d '\0' <"$1") ;;
+        esac || {
+            say "minidote: $1 cannot be read as UTF-16; save it in UTF-8"
+            exit 2
+        }
+    fi
+    text=${text//$'\r\n'/$'\n'}
+    text=" ${text//[$'\r\n']/$'\n' }" # the spaces keep empty lines
+    set -f
+    # shellcheck disable=SC2206
+    lines=($text)
+    set +f
+}
+
+# Sets `option` to $1. A size with a fraction, which the JVM refuses, becomes KiB: -Xmx1.5g.
+round_size() {
+    local bits fraction size='^(-Xm[nsx]|-Xss|-XX:MaxRAM=|-XX:[A-Za-z0-9]+Size=)([0-9]{0,9})[.]([0-9]+)([kKmMgGtT])$'
+    option=$1
+    [[ $1 == *.*[kKmMgGtT] && $1 =~ $size ]] || return 0
+    case ${BASH_REMATCH[4]} in
+        [kK]) bits=0 ;; [mM]) bits=10 ;; [gG]) bits=20 ;; *) bits=30 ;;
+    esac
+    fraction=${BASH_REMATCH[3]:0:9}
+    option=${BASH_REMATCH[1]}$(((10#0${BASH_REMATCH[2]} << bits) + (10#$fraction << bits) / 10 ** ${#fraction}))k
+}
+
 # Sets `tuning` to the options whose conditions hold. Ends with 2 at a line that makes no sense.
 # $1: the file. $2: the conditions that hold, with spaces between them.
 read_jvm_options() {
-    local line word number=0 applies=1 versions matches
+    local LC_ALL=C lines line option word number=0 applies=1 versions matches
     tuning=()
     [ -e "$1" ] || return 0
-    while read -r line || [ -n "$line" ]; do
+    read_lines "$1"
+    for line in "${lines[@]}"; do
         number=$((number + 1))
-        line=${line#$'\xef\xbb\xbf'}
+        line=${line#$' \xef\xbb\xbf'}
+        line=${line#"${line%%[![:space:]]*}"}
         line=${line%%[[:space:]]#*}
         line=${line%"${line##*[![:space:]]}"}
         case $line in
             '' | '#'*) ;;
-            -*) [ "$applies" = 0 ] || tuning+=("$line") ;;
+            -*)
+                round_size "$line"
+                [ "$applies" = 0 ] || tuning+=("$option")
+                ;;
             '['*']')
                 applies=1 versions=0 matches=0
                 for word in ${line//[][,]/ }; do
@@ -36,5 +78,5 @@ read_jvm_options() {
                 exit 2
                 ;;
         esac
-    done <"$1"
+    done
 }

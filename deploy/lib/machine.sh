@@ -1,6 +1,7 @@
 # Finds the processors and the memory that this process may use, and sizes the heap by them. Sourced by bin/minidote.
 
 # Sets `processors`, and `memory` to bytes, or to 0 if they are unknown.
+# Sets `hard_limit` to the memory that the JVM sees: it ignores memory.high.
 # $1: the processors that the process may run on. $2: the folder with proc and sys, for tests.
 measure_machine() {
     local root=${2:-} controllers group kibibytes
@@ -10,6 +11,7 @@ measure_machine() {
     else
         memory=$(sysctl -n hw.memsize 2>/dev/null) || memory=0
     fi
+    hard_limit=$memory
     if [ -r "$root/proc/self/cgroup" ]; then
         while IFS=: read -r _ controllers group; do
             case ,$controllers, in
@@ -28,10 +30,11 @@ measure_machine() {
 
 # Lowers both to the limits of the control group in the folder $1, of version 2 or 1.
 apply_control_group() {
-    local quota='' period='' bytes='' most number='^[1-9][0-9]{0,17}$'
+    local quota='' period='' bytes='' high='' most number='^[1-9][0-9]{0,17}$'
     {
         read -r quota period <"$1/cpu.max" || { read -r quota <"$1/cpu.cfs_quota_us" && read -r period <"$1/cpu.cfs_period_us"; }
         read -r bytes <"$1/memory.max" || read -r bytes <"$1/memory.limit_in_bytes"
+        read -r high <"$1/memory.high"
     } 2>/dev/null
     if [[ $quota =~ $number && $period =~ $number ]]; then
         most=$(((quota + period - 1) / period))
@@ -39,6 +42,20 @@ apply_control_group() {
     fi
     if [[ $bytes =~ $number ]]; then
         memory=$((memory == 0 || bytes < memory ? bytes : memory))
+        hard_limit=$((hard_limit == 0 || bytes < hard_limit ? bytes : hard_limit))
+    fi
+    # Above memory.high the kernel throttles the process.
+    if [[ $high =~ $number ]]; then
+        memory=$((memory == 0 || high < memory ? high : memory))
+    fi
+}
+
+# Sets `heap_option` to the option for a heap of $1 percent of `memory`.
+limit_heap() {
+    heap_option=-XX:MaxRAMPercentage=$1
+    if ((memory < hard_limit)); then
+        local share=$(($1 * 10000 * (memory >> 10) / (hard_limit >> 10)))
+        printf -v heap_option -- '-XX:MaxRAMPercentage=%d.%04d' $((share / 10000)) $((share % 10000))
     fi
 }
 

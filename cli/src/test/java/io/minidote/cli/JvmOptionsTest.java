@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.programs.Child;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,6 +127,75 @@ class JvmOptionsTest {
                 arguments("25", "MINIDOTE_JAVA_OPTS='%s' bin/minidote serve".formatted(options));
         assertThat(arguments).contains("-XX:MaxRAMPercentage=" + percent);
         assertThat(arguments.contains("elastic-heap")).isEqualTo(isElastic);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UTF-8, false",
+        "UTF-8, true",
+        "UTF-16LE, true",
+        "UTF-16BE, true",
+        "UTF-16LE, false",
+        "UTF-16BE, false"
+    })
+    void appendedOptionAppliesWithAnyEncodingAndLineEnd(Charset charset, boolean hasMark)
+            throws Exception {
+        var serve = "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=512m bin/minidote serve";
+        var expected =
+                arguments("25", serve).replace("-XX:+UnlockDiag", "-Down=* x -XX:+UnlockDiag");
+        var text =
+                (hasMark ? "\uFEFF" : "")
+                        + Files.readString(folder.resolve("conf/jvm.options"))
+                        + " \n# Größe\n\t -Down=* x \t";
+        for (var end : List.of("\n", "\r", "\r\n")) {
+            Files.writeString(folder.resolve("own"), text.replace("\n", end), charset);
+            assertThat(arguments("25", "cp own conf/jvm.options; " + serve)).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void folderInPlaceOfTheFileIsNamed() throws Exception {
+        assertThat(
+                        launch(
+                                2,
+                                "25",
+                                "rm conf/jvm.options; mkdir conf/jvm.options; bin/minidote serve"))
+                .contains("jvm.options is no file");
+    }
+
+    @Test
+    void sizesMayHaveFractions() throws Exception {
+        assertThat(
+                        arguments(
+                                "25",
+                                "echo -Xmx.5G >>conf/jvm.options; MINIDOTE_JAVA_OPTS='-XX:MaxRAM=1.5g -Xss1.08m -Da=1.5g' bin/minidote serve"))
+                .contains(
+                        "-Dminidote.memory=1610612736 ",
+                        "-Xmx524288k ",
+                        "-XX:MaxRAM=1572864k -Xss1105k -Da=1.5g");
+    }
+
+    /// The JVM applies its percentage to `memory.max`, or to the machine's 16 GiB.
+    @ParameterizedTest
+    @CsvSource({
+        "max, max, max, 16384, 50",
+        "1073741824, max, max, 1024, 3.1250",
+        "1073741824, 2147483648, 4294967296, 1024, 12.5000",
+        "max, 2147483648, 4294967296, 2048, 25.0000",
+        "max, 2147483648, 1073741824, 1024, 50"
+    })
+    void lowestLimitOfNestedGroupsSizesTheHeap(
+            String outerHigh, String high, String max, int mebibytes, String percent)
+            throws Exception {
+        write("proc/self/cgroup", "0::/a.slice/b/c");
+        write("proc/meminfo", "MemTotal:  16777216 kB");
+        write("sys/fs/cgroup/a.slice/memory.high", outerHigh);
+        write("sys/fs/cgroup/a.slice/b/memory.max", max);
+        write("sys/fs/cgroup/a.slice/b/c/memory.high", high);
+        var commands =
+                ". \"$DEPLOY/lib/machine.sh\"; measure_machine 2 .; limit_heap 50; echo $((memory >> 20)) $heap_option";
+        assertThat(new Shell(folder).run(commands))
+                .isEqualTo(mebibytes + " -XX:MaxRAMPercentage=" + percent);
     }
 
     @Test
