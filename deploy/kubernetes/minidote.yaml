@@ -29,6 +29,7 @@ kind: Service
 metadata: { name: minidote }
 spec:
   sessionAffinity: ClientIP # all connections of a client pod reach the same replica
+  sessionAffinityConfig: { clientIP: { timeoutSeconds: 86400 } } # since the pod's last new connection; the maximum
   selector: { app: minidote }
   ports: [{ name: redis, port: 6379 }, { name: http, port: 8080 }]
 ---
@@ -53,7 +54,12 @@ spec:
       terminationGracePeriodSeconds: 30 # more than twice shutdown.timeout: a stop waits for clients, then writes a snapshot
       enableServiceLinks: false # variables such as MINIDOTE_PORT would look like settings
       topologySpreadConstraints:
-        - { maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: minidote } } }
+        - { maxSkew: 1, topologyKey: topology.kubernetes.io/zone, whenUnsatisfiable: ScheduleAnyway, labelSelector: { matchLabels: { app: minidote } } }
+      # A second constraint would be ignored on machines without a zone.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - { weight: 100, podAffinityTerm: { topologyKey: kubernetes.io/hostname, labelSelector: { matchLabels: { app: minidote } } } }
       securityContext: { runAsNonRoot: true, runAsUser: 10001, fsGroup: 10001, seccompProfile: { type: RuntimeDefault } }
       containers:
         - name: minidote
@@ -62,6 +68,8 @@ spec:
           securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           env:
             - { name: MINIDOTE_NODE_NAME, valueFrom: { fieldRef: { fieldPath: metadata.name } } }
+            # From 1.35 on, Kubernetes copies this label from the pod's machine. Without it the node has no site.
+            - { name: MINIDOTE_NODE_SITE, valueFrom: { fieldRef: { fieldPath: "metadata.labels['topology.kubernetes.io/zone']" } } }
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
             - { name: MINIDOTE_HTTP_NAMES, value: "minidote.$(NAMESPACE),minidote.$(NAMESPACE).svc,minidote.$(NAMESPACE).svc.cluster.local" }
             - { name: MINIDOTE_PEER_HOST, value: 0.0.0.0 }

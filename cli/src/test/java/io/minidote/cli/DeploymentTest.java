@@ -61,6 +61,7 @@ class DeploymentTest {
     /// Loads what a container is given, as `minidote serve` does.
     private Configuration load(Map<String, String> environment) throws IOException {
         var all = new HashMap<>(image());
+        all.computeIfPresent("MINIDOTE_DEFAULT_CONFIG", (_, file) -> folder + file);
         all.putAll(environment);
         all.keySet().removeIf(name -> !name.startsWith("MINIDOTE_"));
         return Configuration.load(folder, Optional.empty(), all, Map.of());
@@ -82,7 +83,7 @@ class DeploymentTest {
     }
 
     @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
-    private static <T> T at(Object yaml, Object... path) {
+    static <T> T at(Object yaml, Object... path) {
         var place = yaml;
         for (var step : path) {
             place =
@@ -106,6 +107,22 @@ class DeploymentTest {
                 .isEqualTo(OpenPorts.Policy.REFUSE);
         assertThat(PortWarnings.of(load(Map.of()))).hasSize(2);
         assertThat(PortWarnings.of(load(Map.of("MINIDOTE_REDIS_PASSWORD", "s3cret")))).isEmpty();
+    }
+
+    @Test
+    void aMountedFileOverridesTheImageButNotTheEnvironment() throws IOException {
+        var mounted =
+                Files.createDirectories(folder.resolve("etc/minidote")).resolve("minidote.toml");
+        Files.writeString(
+                mounted, "write.copies = 2\nunprotected-ports = 'allow'\nhttp.host = '::1'");
+        var configuration = load(Map.of("MINIDOTE_HTTP_HOST", "127.0.0.2"));
+        assertThat(configuration.get(Setting.WRITE_COPIES)).isEqualTo(2);
+        assertThat(configuration.text(Setting.UNPROTECTED_PORTS)).isEqualTo("allow");
+        assertThat(configuration.get(Setting.REDIS_HOST)).isEqualTo("0.0.0.0");
+        assertThat(configuration.get(Setting.HTTP_HOST)).isEqualTo("127.0.0.2");
+
+        Files.writeString(folder.resolve("minidote.toml"), "write.copies = 3");
+        assertThat(load(Map.of()).get(Setting.WRITE_COPIES)).isEqualTo(3);
     }
 
     @Test
@@ -163,6 +180,17 @@ class DeploymentTest {
         }
         assertThat(kinds).containsKey("Service " + at(set, "spec", "serviceName"));
         var pod = at(set, "spec", "template", "spec");
+        assertThat(
+                        DeploymentTest.<Object>at(
+                                kinds.get("Service " + name),
+                                "spec",
+                                "sessionAffinityConfig",
+                                "clientIP"))
+                .isEqualTo(Map.of("timeoutSeconds", 86_400));
+        Map<String, Object> spread = at(pod, "topologySpreadConstraints", 0);
+        assertThat(spread)
+                .containsEntry("topologyKey", "topology.kubernetes.io/zone")
+                .containsEntry("labelSelector", at(set, "spec", "selector"));
         var container = at(pod, "containers", 0);
         var environment = new HashMap<String, String>();
         List<Map<String, Object>> variables = at(container, "env");
@@ -175,6 +203,7 @@ class DeploymentTest {
         }
         var configuration = load(environment);
         assertThat(PortWarnings.of(configuration)).isEmpty();
+        assertThat(configuration.get(Setting.NODE_SITE)).isNotEmpty();
         assertThat(configuration.get(Setting.JOIN_EXPECT)).isEqualTo(at(set, "spec", "replicas"));
         assertThat(configuration.text(Setting.JOIN))
                 .isEqualTo(at(set, "spec", "serviceName") + ":" + Setting.PEER_PORT.byDefault());
