@@ -41,14 +41,19 @@ record ContainerImage(Path folder) {
             var ended = step.run();
             if (ended.exitCode() != 0) {
                 Program.skip(
-                        "buildah as root, for ContainerTest (%s)"
+                        "buildah as root, for ThreeContainersTest (%s)"
                                 .formatted(ended.output().strip().replace('\n', ' ')),
                         "apt install buildah debootstrap && deploy/container/base " + BASE);
             }
         }
         var context = folder.resolve("context").toString();
         Child.of("../deploy/deb/build", context)
-                .with(Map.of("MINIDOTE_JAVA_HOME", System.getProperty("java.home")))
+                .with(
+                        Map.of(
+                                "MINIDOTE_JAVA_HOME",
+                                System.getProperty("java.home"),
+                                "JAVA_TOOL_OPTIONS",
+                                "-XX:TieredStopAtLevel=1"))
                 .expect(0);
         buildah("build --pull-never --format docker --build-arg BASE=localhost/base --tag minidote")
                 .and(
@@ -57,6 +62,8 @@ record ContainerImage(Path folder) {
                         context)
                 .expect(0);
         buildah("from --pull-never --name minidote localhost/minidote").expect(0);
+        // Unlike a container engine, buildah would mount its own volume over that of a node.
+        buildah("config --volume /var/lib/minidote- minidote").expect(0);
     }
 
     /// The entry point, followed by its default arguments.
@@ -78,7 +85,7 @@ record ContainerImage(Path folder) {
     }
 
     private Child run() {
-        return buildah("run --cap-drop ALL");
+        return buildah("run --no-hosts --cap-drop ALL");
     }
 
     private Child buildah(String words) {

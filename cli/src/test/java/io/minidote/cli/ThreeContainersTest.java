@@ -39,7 +39,7 @@ import org.yaml.snakeyaml.Yaml;
 /// They share this machine's network. So each has its own loopback address, and a hosts file stands
 /// in for the headless Service.
 @Tag("slow")
-class ContainerTest {
+class ThreeContainersTest {
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String PASSWORD = "s3cret";
@@ -92,7 +92,7 @@ class ContainerTest {
                         echo %s >secrets/password
                         mkdir etc; (echo 'write.copies = 2'; echo 'write.timeout = "1.5 min"') >etc/minidote.toml
                         echo 'multi on' >host.conf
-                        chown -R 10001 secrets minidote-? hosts
+                        chown -R 10001 secrets minidote-?
                         """
                                 .formatted(PASSWORD));
         var free = FreePorts.find(3);
@@ -145,7 +145,7 @@ class ContainerTest {
         await().atMost(PATIENCE)
                 .untilAsserted(() ->
                         assertThat(get(pods.getFirst(), "/metrics").body())
-                                .contains("minidote_copies_reachable 1"));
+                                .contains("\nminidote_copies_reachable 0"));
         assertThat(call(pods.getFirst(), "INCR", "count").toString()).contains("NOREPLICAS");
     }
 
