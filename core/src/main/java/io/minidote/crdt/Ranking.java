@@ -42,6 +42,11 @@ public final class Ranking {
         return tree.size();
     }
 
+    /// The average length of a member with its score and metadata.
+    public long memberBytes() {
+        return members.bytes() / Math.max(1, members.size());
+    }
+
     public Scored at(int rank) {
         return scored(tree.at(Objects.checkIndex(rank, size())));
     }

@@ -53,6 +53,7 @@ class RankEntriesTest {
                                             new Score(i % scores))));
                 }
                 assertThat(set.weight() / 500).isBetween((long) length, valkey * 5L / 4);
+                assertThat(set.ranking().memberBytes()).isBetween((long) length, length + 30L);
             }
         }
     }

@@ -404,7 +404,7 @@ public final class SortedSets {
 
     /// The members with ranks from `from` up to `to`, if the heap has room for their copies.
     static List<Scored> slice(ScoredSet set, int from, int to) {
-        FreeHeap.toCopy(to - from, set.weight() / 2 / Math.max(1, set.size()) * (to - from));
+        FreeHeap.toCopy(to - from, set.ranking().memberBytes() * (to - from));
         return set.ranking().slice(from, to);
     }
 }
