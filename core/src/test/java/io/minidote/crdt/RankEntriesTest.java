@@ -39,7 +39,7 @@ class RankEntriesTest {
 
     /// @param valkey the `used_memory` of Valkey 9.1 for each member
     @ParameterizedTest
-    @CsvSource({"100, 170", "600, 700", "5000, 5180"})
+    @CsvSource({"100, 192", "600, 688", "5000, 5150"})
     void aLongMemberTakesAtMostAQuarterMoreThanInValkey(int length, int valkey) {
         for (var hasCommonPrefix : List.of(false, true)) {
             for (var scores : List.of(1, 500)) {
