@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.sim.checker.Event;
 import io.minidote.state.View;
 import io.minidote.storage.StateFiles;
 import java.util.EnumMap;
@@ -73,6 +74,9 @@ final class TransferLanes implements StateFiles.Host {
 
     @Override
     public void tell(Input input) {
+        if (input instanceof Input.FetchFailed || input instanceof Input.StateLoaded) {
+            run.tell(new Event.StateFileEnded(node.self()));
+        }
         if (input instanceof Input.FetchFailed failed
                 && failed.cause() == Input.FetchFailed.Cause.DISK_FULL) {
             run.tally.add(Count.NO_ROOM_FOR_STATE);

@@ -36,6 +36,7 @@ import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -562,5 +563,43 @@ class BrokenReplicationTest {
                             .isPresent();
         }
         assertThat(noticed).isTrue();
+    }
+
+    @Test
+    void aReceiverBeginsAgainAfterThreeSilentRequests() {
+        checker("transfers resume")
+                .from(4)
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    private final List<PeerMessage> requests = new ArrayList<>();
+                                    private long attempt;
+
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        var all = new ArrayList<>(actions);
+                                        for (var action : actions) {
+                                            if (action instanceof Action.OpenState open) {
+                                                attempt = open.attempt();
+                                            } else if (action
+                                                            instanceof Action.Send(_, var envelope)
+                                                    && envelope.message()
+                                                            instanceof PeerMessage.AskForState ask
+                                                    && ask.from() > 0) {
+                                                requests.add(ask);
+                                                if (Collections.frequency(requests, ask) == 3) {
+                                                    all.addAll(
+                                                            stepAgain(
+                                                                    new Input.FetchFailed(
+                                                                            attempt,
+                                                                            Input.FetchFailed.Cause
+                                                                                    .DAMAGE,
+                                                                            "silence")));
+                                                }
+                                            }
+                                        }
+                                        return all;
+                                    }
+                                }));
     }
 }

@@ -94,6 +94,10 @@ public sealed interface Event {
     /// A link carries nothing for a while.
     record Stalled() implements Event {}
 
+    /// The file of a received state is complete or damaged, or has no room on the disk or in
+    /// memory.
+    record StateFileEnded(ReplicaId at) implements Event {}
+
     /// A snapshot is being written.
     ///
     /// @param fingerprint of its bytes
