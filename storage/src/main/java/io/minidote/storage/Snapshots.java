@@ -61,7 +61,7 @@ public final class Snapshots {
                 writeTo(file, logIndex, source);
                 file.sync();
             }
-        } catch (IOException failed) {
+        } catch (IOException | RuntimeException failed) {
             if (disk.list().contains(temporary)) {
                 disk.delete(temporary);
             }

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -202,5 +203,18 @@ class SnapshotsTest {
         var bytes = Files.readAllBytes(folder.resolve(name));
         bytes[at] ^= 4;
         Files.write(folder.resolve(name), bytes);
+    }
+
+    @Test
+    void aSnapshotThatIsGivenUpLeavesNoFile() throws IOException {
+        var open = Snapshots.open(disk);
+        assertThatThrownBy(() ->
+                        open.write(
+                                1,
+                                _ -> {
+                                    throw new CancellationException();
+                                }))
+                .isInstanceOf(CancellationException.class);
+        assertThat(disk.list()).isEmpty();
     }
 }
