@@ -238,7 +238,7 @@ public final class Archive {
                                 prune(incarnation, saved.view().stable());
                                 requests.end(null);
                                 if (!incarnation.log().prepareSpare(reserve)) {
-                                    makeRoom(incarnation, saved.view().stable());
+                                    makeRoom(incarnation, saved.view().stable(), reserve);
                                 }
                             } catch (DiskFull full) {
                                 LOG.warn("no room for a snapshot: {}", full.getMessage());
@@ -489,16 +489,30 @@ public final class Archive {
         pressed = true;
         prune(incarnation, stable);
         if (!capturing && (tried || !lacks(appended)) && !incarnation.log().canGrow(reserve)) {
-            makeRoom(incarnation, stable);
+            makeRoom(incarnation, stable, reserve);
+        }
+    }
+
+    /// Makes room for the file of a peer's state, and for the snapshot of its merge.
+    void expectState(Incarnation incarnation, VectorClock stable, long bytes) throws IOException {
+        var needed = bytes + Math.max(bytes, reserve);
+        if (!incarnation.log().canGrow(needed)) {
+            prune(incarnation, stable, options.retention(), needed);
+        }
+        if (incarnation.log().free() < needed) {
+            makeRoom(incarnation, stable, needed);
         }
     }
 
     /// Deletes history first, and then every snapshot but the newest.
-    private void makeRoom(Incarnation incarnation, VectorClock stable) throws IOException {
-        prune(incarnation, stable, options.retention().withoutHistory());
-        if (!incarnation.log().canGrow(reserve) && incarnation.snapshots().keepNewest()) {
+    ///
+    /// @param needed the bytes that are to be free
+    private void makeRoom(Incarnation incarnation, VectorClock stable, long needed)
+            throws IOException {
+        prune(incarnation, stable, options.retention().withoutHistory(), needed);
+        if (!incarnation.log().canGrow(needed) && incarnation.snapshots().keepNewest()) {
             LOG.info("the disk is nearly full: only the newest snapshot is kept");
-            prune(incarnation, stable);
+            prune(incarnation, stable, options.retention(), needed);
             nextTry = Instant.EPOCH;
         }
     }
@@ -512,10 +526,11 @@ public final class Archive {
     /// Deletes unneeded snapshots, and the part of the log that all members have, or that has
     /// exceeded its limits.
     void prune(Incarnation incarnation, VectorClock stable) {
-        prune(incarnation, stable, options.retention());
+        prune(incarnation, stable, options.retention(), reserve);
     }
 
-    private void prune(Incarnation incarnation, VectorClock stable, Retention retention) {
+    private void prune(
+            Incarnation incarnation, VectorClock stable, Retention retention, long needed) {
         if (options.memory().isMerging()) {
             return; // it reads the log
         }
@@ -525,7 +540,7 @@ public final class Archive {
                             .snapshots()
                             .prune(retention, incarnation.log()::bytesFrom, Instant.now());
             countSnapshots(incarnation);
-            var atMost = incarnation.log().affordable(reserve);
+            var atMost = incarnation.log().affordable(needed);
             var pruned = incarnation.log().prune(retention.during(keptLog), from, stable, atMost);
             heldBack = pruned.heldBack();
             if (pruned.segments() > 0) {

@@ -203,6 +203,18 @@ public final class LogWriter {
         appendedBytes.addAndGet(bytes);
     }
 
+    /// Lets the housekeeping make room for a peer's state of about this size.
+    void expectState(long bytes) {
+        var incarnation = current.get();
+        housekeeping.execute(() -> {
+            try {
+                archive.expectState(incarnation, gateway.view().stable(), bytes);
+            } catch (IOException | RuntimeException broken) {
+                failed.accept(incarnation, broken);
+            }
+        });
+    }
+
     // --- meanwhile
 
     void startHousekeeping() {

@@ -350,6 +350,15 @@ final class Turns {
             case Action.Fetch(var fetch) -> node.reader.fetch(node.incarnation(), fetch);
             case Action.Hash(var job) ->
                     node.reader.hash(node.incarnation(), node.storage.replica(), job);
+            case Action.OpenState open -> {
+                node.incarnation()
+                        .replica()
+                        .status()
+                        .states()
+                        .fetching()
+                        .ifPresent(it -> node.writer.expectState(it.total()));
+                node.transfers.perform(open);
+            }
             case Action.OfTransfer work -> node.transfers.perform(work);
             case Action.KeepState() -> node.archive.keep(node.transfers.keep());
             case Action.KeepLog log -> node.archive.keep(log);

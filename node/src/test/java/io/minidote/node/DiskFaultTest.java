@@ -137,6 +137,43 @@ class DiskFaultTest {
         }
     }
 
+    @Test
+    void historyGivesWayToTheStateOfAPeer() throws IOException {
+        var network = new MemoryNetwork();
+        var both =
+                SMALL.with(
+                                Setting.NODES,
+                                List.of(
+                                        new PeerAddress("a", "127.0.0.1", 7801),
+                                        new PeerAddress("b", "127.0.0.1", 7802)))
+                        .with(Setting.SNAPSHOT_LOG_BYTES, 1L << 20);
+        var ofA = both.with(Setting.NODE_NAME, "a").with(Setting.LOG_HISTORY_BYTES, 1L << 30);
+        var ofB = both.with(Setting.NODE_NAME, "b").with(Setting.LOG_RETENTION_BYTES, 128L << 10);
+        var other = new FaultyStorage("b");
+        try (var b = Node.open(ofB, other, network::link)) {
+            try (var a = Node.open(ofA, storage, network::link)) {
+                Nodes.awaitServing(a);
+                Nodes.awaitServing(b);
+                replace(a, 200);
+            }
+            for (var i = 0; i < 100; i++) {
+                surely(b, add(PADDING + i));
+            }
+        }
+        // Further snapshots let b prune its log.
+        try (var b = Node.open(ofB, other, network::link)) {
+            replace(b, 130);
+            storage.capacity -= storage.log().free() - (700 << 10);
+            try (var a = Node.open(ofA, storage, network::link)) {
+                // The first attempt may fill the disk before the room is made.
+                await().atMost(LONG.plusMinutes(1))
+                        .ignoreExceptions()
+                        .untilAsserted(() -> assertThat(elements(a).equals(elements(b))).isTrue());
+                await().atMost(LONG).until(() -> a.status().orElseThrow().states().fetched() > 0);
+            }
+        }
+    }
+
     /// The size decides where in its segment the log ends, and whether it has a spare then.
     @ParameterizedTest
     @ValueSource(ints = {960, 1024, 1114})
