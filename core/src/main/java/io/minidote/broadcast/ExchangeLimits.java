@@ -8,7 +8,8 @@ import java.time.Duration;
 /// @param earlierTransactionBytes maximum bytes of a transaction that members of the earlier
 ///   release accept; they don't announce it
 /// @param waitingBytes `limit.waiting`: maximum bytes of transactions that wait for others
-/// @param windowBytes `limit.window`: maximum bytes sent to one peer and not yet acknowledged
+/// @param windowBytes `limit.window`: maximum bytes sent to one peer and not yet acknowledged; the
+///   last transaction may exceed it
 /// @param tailBytes `limit.tail`: maximum bytes of this replica's transactions in memory, for peers
 ///   that are nearly up to date
 /// @param messageBytes `limit.message`: maximum bytes of frames in one message, unless one frame is
@@ -44,7 +45,7 @@ public record ExchangeLimits(
 
     public ExchangeLimits {
         atLeast("limit.waiting", waitingBytes, transactionBytes);
-        atLeast("limit.window", windowBytes, transactionBytes);
+        atLeast("limit.window", windowBytes, 1024);
         atLeast("limit.tail", tailBytes, transactionBytes);
         atLeast("limit.transaction", transactionBytes, 1024);
         atLeast("limit.message", messageBytes, 1024);
@@ -56,7 +57,7 @@ public record ExchangeLimits(
         }
     }
 
-    private static void atLeast(String name, long bytes, long least) {
+    public static void atLeast(String name, long bytes, long least) {
         if (bytes < least) {
             throw new IllegalArgumentException(
                     "%s is %d bytes, but must be at least %d: the next transaction would not fit"

@@ -1,5 +1,6 @@
 package io.minidote.memory;
 
+import io.minidote.budget.Claim;
 import io.minidote.budget.MemoryBudget;
 import java.time.Duration;
 import java.util.Map;
@@ -222,6 +223,16 @@ public final class MemoryGuard {
     /// Whether the updates of peers are dropped. Their origins send them again.
     public boolean holdsBackPeers() {
         return isPaused || isExhausted;
+    }
+
+    /// Whether the heap has room for more updates of peers behind `queued` bytes of them. Queued
+    /// updates are applied even during a pause, and a long value can take twice its size in the
+    /// heap.
+    public boolean hasRoomBehind(long queued) {
+        var measured = use;
+        return queued < LARGE
+                || measured == null
+                || measured.content() + COPIES * queued < plan.headroom(measured).limit(Claim.BACKGROUND);
     }
 
     /// Whether readers should hurry, and garbage should be collected.

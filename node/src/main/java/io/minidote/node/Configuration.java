@@ -432,13 +432,24 @@ public final class Configuration {
                 get(Setting.LIMIT_TRANSACTION).intValue(),
                 ValueLimits.earlier(this),
                 get(Setting.LIMIT_WAITING),
-                get(Setting.LIMIT_WINDOW),
+                window(),
                 get(Setting.LIMIT_TAIL),
                 get(Setting.LIMIT_MESSAGE).intValue(),
                 get(Setting.LIMIT_TRANSFERS),
                 usual.reportEvery(),
                 usual.helloEvery(),
                 usual.retryAfter());
+    }
+
+    /// After a reconnection, a whole window for each peer is read and encoded at once. The free
+    /// heap of a full node must have room for that.
+    private long window() {
+        long window = get(Setting.LIMIT_WINDOW);
+        ExchangeLimits.atLeast("limit.window", window, get(Setting.LIMIT_TRANSACTION));
+        var total = memoryPlan().total();
+        return isSet(Setting.LIMIT_WINDOW) || total == 0
+                ? window
+                : Math.min(window, Math.max(total, MemoryPlan.LEAST_TOTAL) / 128);
     }
 
     /// The division of this process's memory.

@@ -41,7 +41,7 @@ interface LimitSettings {
                     "limit.window",
                     SettingType.bytes(KIB, MOST_INT),
                     31 * MIB,
-                    "maximum data sent to a peer and not yet acknowledged");
+                    "maximum data sent to a peer and not yet acknowledged; unless it is set, at most 1/128 of the memory");
 
     Setting<Long> LIMIT_TAIL =
             new Setting<>(

@@ -122,7 +122,9 @@ final class PeerReceiver implements Link.Receiver {
                     node.loop.capacities().told(peer, told);
             case PeerMessage.Health told when isOfCluster(envelope) ->
                     node.readiness.told(peer, told);
-            case PeerMessage.Updates _, PeerMessage.Brief _ when node.memory.holdsBackPeers() ->
+            case PeerMessage.Updates _, PeerMessage.Brief _
+                    when node.memory.holdsBackPeers()
+                            || !node.memory.hasRoomBehind(node.mailbox.bytes()) ->
                     node.mailbox.countDropped();
             case PeerMessage _ when node.memory.isMerging() -> node.mailbox.countDropped();
             default -> node.mailbox.offer(new Input.Received(envelope), length);

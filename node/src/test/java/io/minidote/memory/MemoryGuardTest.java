@@ -125,4 +125,14 @@ class MemoryGuardTest {
         }
         assertThat(dataLimit).isEqualTo(Long.MAX_VALUE);
     }
+
+    @Test
+    void aTightHeapQueuesFewUpdatesOfPeers() {
+        process(100, 0);
+        assertThat(guard.hasRoomBehind(30 << 20)).isTrue();
+        process(230, 0);
+        assertThat(guard.holdsBackPeers()).isFalse();
+        assertThat(guard.hasRoomBehind(1 << 20)).isTrue();
+        assertThat(guard.hasRoomBehind(4 << 20)).isFalse();
+    }
 }

@@ -517,4 +517,13 @@ class ConfigurationTest {
         assertThatThrownBy(() -> saved("peer.host = \"127.0.0.1 ::1\"".getBytes(UTF_8)))
                 .hasMessageContaining("must be one address or host name");
     }
+
+    @Test
+    void theWindowOfASmallNodeFitsItsFreeHeapUnlessItIsSet() {
+        var small =
+                Configuration.defaults().with(Setting.MEMORY_TOTAL, new Amount.Fixed(512L << 20));
+        assertThat(small.limits().windowBytes()).isEqualTo(4 << 20);
+        assertThat(small.with(Setting.LIMIT_WINDOW, 40L << 20).limits().windowBytes())
+                .isEqualTo(40 << 20);
+    }
 }
