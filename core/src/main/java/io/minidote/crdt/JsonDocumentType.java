@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.json.Content;
@@ -9,8 +8,6 @@ import io.minidote.crdt.json.JsonOperation;
 import io.minidote.crdt.json.Shortening;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
-import io.minidote.json.JsonPlace;
-import io.minidote.json.JsonText;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -22,16 +19,11 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
                 "json",
                 JsonDocument.LEVEL,
                 JsonDocument.EMPTY,
-                Pieces.word(JsonDocument::value, JsonDocumentType::assign),
+                new Pieces<>(
+                        JsonPieces::write,
+                        (verb, words, _) -> List.of(JsonPieces.read(verb, words))),
                 new Extent<>(_ -> 0, JsonDocument::weight, document -> 3 * document.weight()),
                 "a JSON document where concurrent changes of different parts all stay");
-    }
-
-    private static JsonOperation assign(Bytes text) {
-        if (JsonText.parse(text) instanceof JsonText document) {
-            return new JsonOperation.Assign(JsonPlace.ROOT, document);
-        }
-        throw new IllegalArgumentException("the piece of a document is no JSON");
     }
 
     @Override

@@ -15,6 +15,7 @@ import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlyMap;
 import io.minidote.crdt.GrowOnlySet;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.Pieces.Verb;
 import io.minidote.crdt.Prepared;
@@ -28,10 +29,13 @@ import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class LazyPiecesTest {
@@ -85,6 +89,38 @@ class LazyPiecesTest {
     @MethodSource("collections")
     void piecesOfALargeObjectAreSmallMadeOnDemandAndComplete(List<Piece> content) {
         check(content.getFirst().path().getFirst().type(), content);
+    }
+
+    @Test
+    void aLargeDocumentIsDividedAndKeepsTheOrderOfItsMembers() {
+        var members =
+                IntStream.range(0, 300)
+                        .mapToObj(i -> "\"%d\":\"%s\"".formatted(300 - i, value(i).text()))
+                        .collect(Collectors.joining(",", "{", "}"));
+        var elements = ("\"" + value(0).text() + "\",").repeat(8_500);
+        var text =
+                "{\"z\":null,\"\":[1,%s,[%s{}],2.5],\".\\\"é\\n\":%s,\"a\":[]}"
+                        .formatted(members, elements, members);
+        check(JsonDocument.TYPE, List.of(ofDocument(Verb.ASSIGN, text)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "APPEND, {}, 0",
+        "APPEND, [], 0",
+        "ADD, [1], 0",
+        "ASSIGN, 1, -1",
+        "ASSIGN, 1, name",
+        "ASSIGN, 1, ''",
+        "ASSIGN, 1, 4294967296"
+    })
+    void aMalformedPieceOfADocumentIsInvalid(Verb verb, String text, String step) {
+        assertThat(ofDocument(verb, text, step).isValid()).isFalse();
+    }
+
+    private static Piece ofDocument(Verb verb, String... words) {
+        return new Piece(
+                Piece.root(JsonDocument.TYPE), verb, Stream.of(words).map(Bytes::of).toList());
     }
 
     private static <S extends Crdt<S, O, E>, O, E> void check(

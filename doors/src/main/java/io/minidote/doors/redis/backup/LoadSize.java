@@ -9,6 +9,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.Prepared;
@@ -74,9 +75,10 @@ public final class LoadSize {
     }
 
     /// Measures and drops the content of a large key so far. Later pieces of a stream need its
-    /// groups.
+    /// groups, and those of a document its containers.
     private void dropIfLarge(Bytes bucket, Bytes key) {
-        if (openWeight() - carried < BATCH_BYTES) {
+        if (openWeight() - carried < BATCH_BYTES
+                || open.containsKey(new Key<>(bucket, key, JsonDocument.TYPE))) {
             return;
         }
         var groups = state(new Key<>(bucket, key, EntryStream.TYPE)).groupNames();

@@ -11,6 +11,7 @@ import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.HyperLogLog;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Registers;
 import io.minidote.crdt.ScoredSet;
@@ -115,6 +116,7 @@ public final class ValueDigest {
                                                             .orElse(0)
                                                     : 0));
             case EntryStream stream -> stream(stream);
+            case JsonDocument document -> document(document.value());
             default -> {
                 if (RedisTypes.of(type).isPresent()) {
                     Description.of(type, object).forEachRemaining(this::add);
