@@ -110,11 +110,6 @@ public final class SavedCodec {
         }
     }
 
-    /// Whether a state with this first chunk is no [draft][DraftCodec].
-    public static boolean isPlainHeader(Bytes chunk) {
-        return chunk.length() > 0 && (chunk.at(0) == VERSION || chunk.at(0) == IMAGE_VERSION);
-    }
-
     static Bytes writeHeader(SavedState saved, int version) {
         var out = new CausalWriter();
         out.writeByte(version);

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -126,7 +127,13 @@ public final class AddWinsSet
 
     @Override
     public AddWinsSet merge(VectorClock mine, AddWinsSet other, VectorClock theirs) {
-        return new AddWinsSet(members.merge(mine, other.members, theirs));
+        return merge(mine, other, theirs, _ -> {});
+    }
+
+    @Override
+    public AddWinsSet merge(
+            VectorClock mine, AddWinsSet other, VectorClock theirs, LongConsumer room) {
+        return new AddWinsSet(members.merge(mine, other.members, theirs, room));
     }
 
     @Override

@@ -12,6 +12,7 @@ import io.minidote.crdt.entries.EntryUndo;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -86,6 +87,15 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     /// Content that only `other` has was removed here if `mine` covers its dot, and is new here
     /// otherwise. The same holds the other way round.
     S merge(VectorClock mine, S other, VectorClock theirs);
+
+    /// The same for objects that may fill the memory.
+    ///
+    /// @param room receives an estimate of the bytes before each step that takes them. It may throw
+    ///   to end the merge
+    default S merge(VectorClock mine, S other, VectorClock theirs, LongConsumer room) {
+        room.accept(weight() + other.weight());
+        return merge(mine, other, theirs);
+    }
 
     /// The operation that reissues an effect of a forgotten replica which will never arrive here,
     /// or the reason why it must not be reissued: a removal would remove more than it had seen.

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -468,6 +469,12 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
 
     @Override
     public EntryStream merge(VectorClock mine, EntryStream other, VectorClock theirs) {
+        return merge(mine, other, theirs, _ -> {});
+    }
+
+    @Override
+    public EntryStream merge(
+            VectorClock mine, EntryStream other, VectorClock theirs, LongConsumer room) {
         var merged = new ArrayList<StreamLane>();
         var replicas = new TreeSet<ReplicaId>();
         lanes.forEach(lane -> replicas.add(lane.replica()));
@@ -480,9 +487,10 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
             } else if (there.last() == 0) {
                 news(here, theirs).ifPresent(merged::add);
             } else {
-                merged.add(here.merge(mine, there, theirs));
+                merged.add(here.merge(mine, there, theirs, room));
             }
         }
+        room.accept(groups.weight() + other.groups.weight());
         var all = groups.builder();
         groups.forEach((name, starts) ->
                 put(all, name, starts.merge(mine, other.creations(name), theirs)));

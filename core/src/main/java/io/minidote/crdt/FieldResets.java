@@ -3,13 +3,13 @@ package io.minidote.crdt;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /// Resets objects of [Fields], and drops what the resets leave once they are stable.
 record FieldResets(Fields base) {
@@ -57,26 +57,45 @@ record FieldResets(Fields base) {
             var rest = base.apply(resets, stamp);
             return rest.change(rest.living(), (_, object) -> withoutSeen(object, stamp));
         }
-        var others = new LinkedHashMap<Field<?, ?, ?>, Crdt<?, ?, ?>>();
+        var applying =
+                resets.stream().filter(reset -> !base.isDeleted(reset.field(), stamp)).toList();
+        var others = new ArrayDeque<>(leftBeside(applying, stamp));
+        // The named fields may be millions, so only one of them is decoded at a time.
+        var editor = new FieldEditor(Fields.NONE);
+        for (var reset : applying) {
+            while (!others.isEmpty() && others.element().getKey().compareTo(reset.field()) < 0) {
+                add(others.remove(), editor);
+            }
+            var object = withoutSeen(applied(reset, stamp), stamp);
+            if (!FieldForm.ANY.isNothing(reset.field(), object)) {
+                add(Map.entry(reset.field(), object), editor);
+            }
+        }
+        others.forEach(each -> add(each, editor));
+        return editor.build();
+    }
+
+    /// The remains of the fields that have no reset, in ascending order.
+    private List<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>> leftBeside(
+            List<Field.Effect<?, ?, ?>> resets, Stamp stamp) {
+        var named = resets.stream().<Field<?, ?, ?>>map(Field.Effect::field).toList();
+        var left = new ArrayList<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>>();
         base.objects()
                 .forEachLeftBy(
                         stamp,
                         (field, object) -> {
-                            if (FieldForm.ANY.dots(object) == null
-                                    || !FieldForm.ANY.isNothing(
-                                            field, withoutSeen(object, stamp))) {
-                                others.put(field, object);
+                            var rest = withoutSeen(object, stamp);
+                            if (!FieldForm.ANY.isNothing(field, rest)
+                                    && Collections.binarySearch(named, field) < 0) {
+                                left.add(Map.entry(field, rest));
                             }
                         });
-        var left = new ArrayList<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>>();
-        for (var reset : resets) {
-            if (!base.isDeleted(reset.field(), stamp)) {
-                var object = applied(reset, others.remove(reset.field()), stamp);
-                keep(reset.field(), withoutSeen(object, stamp), left);
-            }
-        }
-        others.forEach((field, object) -> keep(field, withoutSeen(object, stamp), left));
-        return of(left);
+        left.sort(Map.Entry.comparingByKey());
+        return left;
+    }
+
+    private static void add(Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>> object, FieldEditor editor) {
+        editor.put(object.getKey(), object.getKey().type().empty(), object.getValue());
     }
 
     private static void keep(
@@ -92,17 +111,12 @@ record FieldResets(Fields base) {
     private static Fields of(List<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>> all) {
         all.sort(Map.Entry.comparingByKey());
         var editor = new FieldEditor(Fields.NONE);
-        all.forEach(
-                each -> editor.put(each.getKey(), each.getKey().type().empty(), each.getValue()));
+        all.forEach(each -> add(each, editor));
         return editor.build();
     }
 
-    /// @param object that of the effect's field; null if it has not been read
-    @SuppressWarnings("unchecked") // a field is stored with an object of its type
-    private <S extends Crdt<S, O, E>, O, E> S applied(
-            Field.Effect<S, O, E> effect, @Nullable Crdt<?, ?, ?> object, Stamp stamp) {
-        return (object == null ? base.find(effect.field()) : (S) object)
-                .apply(effect.effect(), stamp);
+    private <S extends Crdt<S, O, E>, O, E> S applied(Field.Effect<S, O, E> effect, Stamp stamp) {
+        return base.find(effect.field()).apply(effect.effect(), stamp);
     }
 
     private static Crdt<?, ?, ?> withoutSeen(Crdt<?, ?, ?> object, Stamp stamp) {

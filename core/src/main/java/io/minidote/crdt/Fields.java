@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -280,7 +281,7 @@ record Fields(
         };
     }
 
-    Fields merge(VectorClock mine, Fields other, VectorClock theirs) {
+    Fields merge(VectorClock mine, Fields other, VectorClock theirs, LongConsumer room) {
         if (objects.equals(other.objects)) {
             return this;
         }
@@ -288,10 +289,11 @@ record Fields(
         var there = other.withoutStrings(deletedBeyond(theirs).keySet());
         return here.objects.merge(
                 there.objects,
+                room,
                 (field, object) ->
                         object.equals(there.get(field))
                                 ? object
-                                : here.merge(field, mine, there, theirs),
+                                : here.merge(field, mine, there, theirs, room),
                 here,
                 (fields, batch) -> {
                     batch.sort((one, another) -> one.key().compareTo(another.key()));
@@ -302,8 +304,12 @@ record Fields(
     }
 
     private <S extends Crdt<S, O, E>, O, E> S merge(
-            Field<S, O, E> field, VectorClock mine, Fields other, VectorClock theirs) {
-        return get(field).merge(mine, other.get(field), theirs);
+            Field<S, O, E> field,
+            VectorClock mine,
+            Fields other,
+            VectorClock theirs,
+            LongConsumer room) {
+        return get(field).merge(mine, other.get(field), theirs, room);
     }
 
     /// Replaces the objects of different fields.

@@ -16,6 +16,7 @@ import io.minidote.image.ImageWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /// A map of objects of any type, maps included, from which no field is removed.
@@ -89,7 +90,13 @@ public record GrowOnlyMap(Fields fields)
 
     @Override
     public GrowOnlyMap merge(VectorClock mine, GrowOnlyMap other, VectorClock theirs) {
-        return new GrowOnlyMap(fields.merge(mine, other.fields, theirs));
+        return merge(mine, other, theirs, _ -> {});
+    }
+
+    @Override
+    public GrowOnlyMap merge(
+            VectorClock mine, GrowOnlyMap other, VectorClock theirs, LongConsumer room) {
+        return new GrowOnlyMap(fields.merge(mine, other.fields, theirs, room));
     }
 
     /// The value in each existing field, in the order of fields.

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /// A map of objects of any type that can be reset, including maps. Removing a field resets the
@@ -452,7 +453,13 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public RecursiveResetMap merge(VectorClock mine, RecursiveResetMap other, VectorClock theirs) {
-        return new RecursiveResetMap(fields.merge(mine, other.fields, theirs));
+        return merge(mine, other, theirs, _ -> {});
+    }
+
+    @Override
+    public RecursiveResetMap merge(
+            VectorClock mine, RecursiveResetMap other, VectorClock theirs, LongConsumer room) {
+        return new RecursiveResetMap(fields.merge(mine, other.fields, theirs, room));
     }
 
     /// The value in each existing field, in the order of fields.

@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -20,7 +21,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
@@ -96,10 +96,8 @@ public record RemoveWinsSet(
     }
 
     /// All elements with adds or removes that are remembered.
-    private SortedSet<Bytes> touched() {
-        var elements = new TreeSet<>(live.keys());
-        removed.forEach((element, _) -> elements.add(element));
-        return elements;
+    private Iterable<Bytes> touched() {
+        return () -> Iterators.concat(live.dots().keys(), removed.keys());
     }
 
     private RemoveWinsSet change(
@@ -134,9 +132,9 @@ public record RemoveWinsSet(
         if (equals(other)) {
             return this;
         }
-        var elements = touched();
-        elements.addAll(other.touched());
-        return change(elements, (element, one) -> one.merge(mine, other.of(element), theirs));
+        BiFunction<Bytes, RemoveWinsDots, RemoveWinsDots> rule =
+                (element, _) -> of(element).merge(mine, other.of(element), theirs);
+        return change(touched(), rule).change(other.touched(), rule);
     }
 
     @Override

@@ -32,6 +32,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /// A set of members ordered by their scores, in which an add wins over a concurrent remove.
@@ -542,11 +543,18 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public ScoredSet merge(VectorClock mine, ScoredSet other, VectorClock theirs) {
+        return merge(mine, other, theirs, _ -> {});
+    }
+
+    @Override
+    public ScoredSet merge(
+            VectorClock mine, ScoredSet other, VectorClock theirs, LongConsumer room) {
         if (equals(other)) {
             return this;
         }
         return members.merge(
                 other.members,
+                room,
                 (member, score) ->
                         MemberScore.of(score.adjusted().merge(mine, other.of(member), theirs)),
                 this,

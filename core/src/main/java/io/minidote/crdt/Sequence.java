@@ -489,7 +489,12 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     @Override
     public Sequence merge(VectorClock mine, Sequence other, VectorClock theirs) {
-        return of(new SequenceMerge(runs, mine, other.runs, theirs).merged());
+        return merge(mine, other, theirs, _ -> {});
+    }
+
+    @Override
+    public Sequence merge(VectorClock mine, Sequence other, VectorClock theirs, LongConsumer room) {
+        return of(new SequenceMerge(runs, mine, other.runs, theirs).merged(room));
     }
 
     @Override

@@ -6,6 +6,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /// The entries that one replica has added to a stream. Their ids and their dots ascend, so entries
 /// are found by either.
@@ -101,14 +103,19 @@ public record StreamLane(
     }
 
     /// The lane after both histories, if both sides have it.
-    StreamLane merge(VectorClock mine, StreamLane other, VectorClock theirs) {
+    StreamLane merge(VectorClock mine, StreamLane other, VectorClock theirs, LongConsumer room) {
         var newest = last >= other.last ? this : other;
         var rest = new StreamEntries[] {StreamEntries.EMPTY};
+        Consumer<StreamEntry> add =
+                entry -> {
+                    room.accept(entry.weight());
+                    rest[0] = rest[0].with(entry);
+                };
         entries.forEach(
                 0,
                 entry -> {
                     if (!theirs.contains(entry.dot()) || other.hasEventOf(entry)) {
-                        rest[0] = rest[0].with(entry);
+                        add.accept(entry);
                     }
                 });
         var known = other.countTo(Math.max(last, mine.get(replica)));
@@ -116,7 +123,7 @@ public record StreamLane(
                 rest[0].isEmpty()
                         ? known
                         : Math.max(known, other.countUpTo(rest[0].at(rest[0].size() - 1).id()));
-        other.entries.forEach(from, entry -> rest[0] = rest[0].with(entry));
+        other.entries.forEach(from, add);
         return newest.with(rest[0]);
     }
 

@@ -6,6 +6,7 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -124,24 +125,33 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
                 yield new TwoPhaseSet(added, removed);
             }
             case Operation.Remove(var elements) -> without(elements);
-            case Operation.Reset() -> {
-                var seen = new ArrayList<Bytes>();
-                live.forEach((element, adds) -> {
-                    if (adds.anyMatch(stamp::saw)) {
-                        seen.add(element);
-                    }
-                });
-                yield without(seen);
-            }
+            case Operation.Reset() -> reset(stamp);
         };
     }
 
-    private TwoPhaseSet without(List<Bytes> elements) {
+    /// The removed elements keep their bytes, so only the nodes of their map are new.
+    private TwoPhaseSet reset(Stamp stamp) {
+        var rest = PersistentMap.<Bytes, DotSet>empty().builder();
+        var gone = removed.builder();
+        Predicate<Dot> saw = stamp::saw;
+        live.forEach((element, adds) -> {
+            if (adds.anyMatch(saw)) {
+                gone.put(element, Removed.FOR_EVER);
+            } else {
+                rest.put(element, adds);
+            }
+        });
+        return new TwoPhaseSet(DotMap.of(rest.build()), gone.build());
+    }
+
+    private TwoPhaseSet without(Iterable<Bytes> elements) {
         var rest = live;
         var gone = removed.builder();
         for (var element : elements) {
             rest = rest.without(element);
-            gone.put(element, Removed.FOR_EVER);
+            if (!removed.contains(element)) {
+                gone.put(element, Removed.FOR_EVER);
+            }
         }
         return new TwoPhaseSet(rest, gone.build());
     }
@@ -158,7 +168,7 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
     @Override
     public TwoPhaseSet merge(VectorClock mine, TwoPhaseSet other, VectorClock theirs) {
         var merged = new TwoPhaseSet(live.merge(mine, other.live, theirs), removed);
-        return merged.without(other.removedElements()).without(removedElements());
+        return merged.without(other.removed::keys).without(removed::keys);
     }
 
     private List<Bytes> removedElements() {

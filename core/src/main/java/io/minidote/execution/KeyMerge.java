@@ -33,12 +33,15 @@ import java.util.function.LongPredicate;
 /// other side. A later update has seen the deletion, so a copy with it has the deletion, too.
 final class KeyMerge {
 
-    /// The room for the result is checked if two objects have this weight together.
-    private static final long LARGE = 1 << 20;
+    /// The room for the result is checked whenever it may have grown by this much.
+    private static final long CHECK_EVERY = 1 << 20;
 
     private final Optional<LostWrites> lostWrites;
     private final VectorClock theirs;
     private final LongPredicate fits;
+
+    /// The bytes that the current object has taken since the last check.
+    private long unchecked;
 
     /// The writes that lose at the current key.
     private Optional<LostWrites> losing;
@@ -97,17 +100,22 @@ final class KeyMerge {
         if (here.equals(there)) {
             return merged;
         }
-        var weight = here.weight() + there.weight();
-        if (weight >= LARGE && !theirs.covers(mine)) {
-            MergeRefused.requireRoom(fits, weight);
-        }
+        unchecked = 0;
         // The result shares the unchanged parts of the other object, which is mostly the newer one.
         var after =
                 theirs.covers(mine)
                         ? there
-                        : there.merge(/* mine= */ theirs, here, /* theirs= */ mine);
+                        : there.merge(/* mine= */ theirs, here, /* theirs= */ mine, this::take);
         losing.ifPresent(writes -> writes.merged(key, here, after));
         return after.equals(there) ? merged : merged.with(key.type(), after);
+    }
+
+    private void take(long bytes) {
+        unchecked += bytes;
+        if (unchecked >= CHECK_EVERY) {
+            MergeRefused.requireRoom(fits, unchecked);
+            unchecked = 0;
+        }
     }
 
     private void noteDeletions(

@@ -4,6 +4,7 @@ import io.minidote.membership.Shareholder;
 import io.minidote.replica.ReadMark;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -13,15 +14,15 @@ import org.jspecify.annotations.Nullable;
 /// @param touched whether one of these keys has been changed since it was read
 /// @param shareholder null if requests can use no limit
 /// @param allowsParts whether a transaction may be logged in [Parts]
-/// @param mostNamed see [io.minidote.state.MemoryLimit#mostNamed]
+/// @param mayName whether the memory has room for a reset that names this many elements
 public record Surroundings(
         Predicate<List<ReadMark>> touched,
         @Nullable Supplier<Shareholder> shareholder,
         BooleanSupplier allowsParts,
-        long mostNamed) {
+        LongPredicate mayName) {
 
     /// Without limits and parts.
     public Surroundings(Predicate<List<ReadMark>> touched) {
-        this(touched, null, () -> false, Long.MAX_VALUE);
+        this(touched, null, () -> false, _ -> true);
     }
 }

@@ -323,8 +323,8 @@ public final class TransactionBuilder implements Writing {
         return view == null
                 && !base.strong().covers(key.location().bucket(), key.location().key())
                 && IntStream.range(0, key.newest.size())
-                        .anyMatch(
-                                i -> key.newest.state(i).namedByReset() > surroundings.mostNamed());
+                        .anyMatch(i ->
+                                !surroundings.mayName().test(key.newest.state(i).namedByReset()));
     }
 
     /// Deletes a key by a deletion that wins over concurrent updates. Later changes by the same

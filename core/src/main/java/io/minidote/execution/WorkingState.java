@@ -33,6 +33,7 @@ import io.minidote.state.RememberedReplies;
 import io.minidote.state.Slot;
 import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
+import io.minidote.store.Layout;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;
@@ -111,6 +112,10 @@ public final class WorkingState implements BaseState {
     /// All objects as they are now.
     public Objects objects() {
         return objects.build();
+    }
+
+    public Layout layout() {
+        return builder().layout();
     }
 
     /// The weight of all objects and remembered replies.

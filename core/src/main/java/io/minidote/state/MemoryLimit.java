@@ -32,12 +32,6 @@ public record MemoryLimit(long max, long reserve, long old) {
         return Math.min(max / 8, reserve);
     }
 
-    /// The maximum number of elements that one reset may name. Each takes about 512 bytes of heap
-    /// while the reset runs.
-    public long mostNamed() {
-        return Math.max(250_000, max / 512);
-    }
-
     /// Whether the data may have this weight, including updates of other replicas and the metadata
     /// that removals leave.
     public boolean fits(long weight) {

@@ -121,7 +121,7 @@ public final class ObjectsBuilder implements Weighed {
         return resumes;
     }
 
-    Layout layout() {
+    public Layout layout() {
         return layout;
     }
 

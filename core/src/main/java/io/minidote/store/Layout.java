@@ -12,7 +12,8 @@ import java.util.function.LongPredicate;
 /// @param poisons whether freed memory is overwritten, so that a test notices any use of it
 /// @param wantsCollection called repeatedly while much unreachable memory waits for a garbage
 ///   collection
-/// @param fits whether the process has room for this many more bytes of a peer's state
+/// @param fits whether the process has room for this many more bytes of a peer's state, or of a
+///   large reset
 public record Layout(
         int tableFrom,
         int chunkBytes,

@@ -26,7 +26,7 @@ class ByteTreeTest {
         var n = random.nextInt(6_000);
         var order =
                 switch (seed % 3) {
-                    case 0 -> PersistentMap.placeOfHash(n / 2);
+                    case 0 -> Integer.toUnsignedLong(HashTrie.mix(n / 2));
                     case 1 -> n % 3 - 1;
                     default -> n / 20 * 0x9E3779B97F4A7C15L + n % 10;
                 };

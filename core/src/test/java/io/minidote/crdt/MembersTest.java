@@ -118,7 +118,8 @@ class MembersTest {
         var mine = clock.with(new ReplicaId("r0", 1), 500);
         change(2_000, 2_000, 50);
         assertThat(members).isNotEqualTo(first);
-        assertSame(first.merge(mine, members, clock), firstModel.merge(mine, model, clock));
+        assertSame(
+                first.merge(mine, members, clock, _ -> {}), firstModel.merge(mine, model, clock));
         var reset = new Dot(new ReplicaId("other", 1), 1);
         assertSame(
                 members.reset(new Stamp(reset, reset, mine, HybridTime.ZERO)),

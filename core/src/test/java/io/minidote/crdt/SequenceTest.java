@@ -202,7 +202,7 @@ class SequenceTest extends CrdtContract<Sequence, Operation, Effect> {
                             Sequence state, VectorClock mine, Sequence other, VectorClock theirs) {
                         return Sequence.of(
                                 new SequenceMerge(state.runs(), mine, other.runs(), theirs)
-                                        .places());
+                                        .places(_ -> {}));
                     }
                 });
     }

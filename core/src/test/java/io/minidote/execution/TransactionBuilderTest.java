@@ -185,7 +185,8 @@ class TransactionBuilderTest {
         var builder =
                 new TransactionBuilder(
                         new WorkingState(view, DedupWindow.USUAL, Release.ASSUMED),
-                        new Surroundings(_ -> false, null, () -> false, mostNamed),
+                        new Surroundings(
+                                _ -> false, null, () -> false, named -> named <= mostNamed),
                         null,
                         new Stamp(next(), next(), clock, time),
                         time,

@@ -113,7 +113,7 @@ public record DotMap<K extends Comparable<K> & Weighed>(PersistentMap<K, DotSet>
         return contains(key) ? of(dots.without(key)) : this;
     }
 
-    private static <K extends Comparable<K> & Weighed> DotMap<K> of(PersistentMap<K, DotSet> dots) {
+    public static <K extends Comparable<K> & Weighed> DotMap<K> of(PersistentMap<K, DotSet> dots) {
         return dots.isEmpty() ? empty() : new DotMap<>(dots);
     }
 

@@ -24,6 +24,7 @@ import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of a set, a sorted set or a map: an immutable map whose values are bytes in a
@@ -211,9 +212,11 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     /// Merges the value of each key of both maps, and passes the changes of this map to `apply` in
     /// batches. All changes at once would take many times the memory of the map.
     ///
+    /// @param room see `Crdt.merge`
     /// @param start the object of this map
     public <T> T merge(
             EntryMap<K, V> other,
+            LongConsumer room,
             BiFunction<K, V, V> rule,
             T start,
             BiFunction<T, List<Merged<K, V>>, T> apply) {
@@ -228,6 +231,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                 (key, before) -> {
                     var after = rule.apply(key, before);
                     if (!after.equals(before)) {
+                        room.accept(ByteTree.SMALL_BYTES + key.weight()); // for the copied leaves
                         batch.add(new Merged<>(key, before, after));
                         merged.weight += key.weight() + before.weight() + after.weight();
                     }

@@ -17,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 
 /// The members of an `AddWinsSet`, each with its dots: an immutable value with the meaning, the
@@ -106,12 +107,13 @@ public final class Members implements Weighed {
         return of(rest);
     }
 
-    public Members merge(VectorClock mine, Members other, VectorClock theirs) {
+    public Members merge(VectorClock mine, Members other, VectorClock theirs, LongConsumer room) {
         if (equals(other)) {
             return this;
         }
         return entries.merge(
                 other.entries,
+                room,
                 (member, dots) -> dots.merge(mine, other.entries.get(member), theirs),
                 this,
                 (members, batch) -> {

@@ -11,6 +11,8 @@ import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 /// neither side's issuers had seen the other's elements, and the hooks decide, as they do when
 /// effects arrive one by one.
 public final class SequenceMerge {
+
+    /// An estimate of the memory of a run without its elements.
+    private static final long RUN_BYTES = 64;
 
     /// A stretch of a run that the other side has completely or not at all.
     private record Piece(Place place, Run run, boolean news) {}
@@ -91,29 +96,39 @@ public final class SequenceMerge {
         knownThere = theirClock::contains;
     }
 
-    public Runs merged() {
-        return Moving.resolve(places(), mine, theirs, this::merge);
+    /// @param room see `Crdt.merge`
+    public Runs merged(LongConsumer room) {
+        return Moving.resolve(places(room), mine, theirs, this::merge);
     }
 
     /// All places in their order. An element that was moved on one side may still have other
     /// places, too.
-    public Runs places() {
+    public Runs places(LongConsumer room) {
         var here = new Pieces(mine, theirs, knownThere);
         var there = new Pieces(theirs, mine, known);
         var merged = new Runs.Builder();
+        Consumer<Run> add =
+                run -> {
+                    var bytes = RUN_BYTES;
+                    for (var element : run.elements()) {
+                        bytes += element.length() + Integer.BYTES;
+                    }
+                    room.accept(bytes);
+                    merged.add(run);
+                };
         while (here.hasNext() && there.hasNext()) {
             if (there.peek().news) {
-                merged.add(here.peek().news && isBefore(here, there) ? here.take() : there.take());
+                add.accept(here.peek().news && isBefore(here, there) ? here.take() : there.take());
             } else {
-                merged.add(here.peek().news ? here.take() : merge(here.take(), there.take()));
+                add.accept(here.peek().news ? here.take() : merge(here.take(), there.take()));
             }
         }
         while (here.hasNext()) {
-            merged.add(here.take());
+            add.accept(here.take());
         }
         for (; there.hasNext(); there.take()) {
             if (there.peek().news) {
-                merged.add(there.peek().run);
+                add.accept(there.peek().run);
             }
         }
         return merged.build();

@@ -116,7 +116,7 @@ public final class Writer {
                                 context.watches::touched,
                                 shareholder,
                                 this::allowsParts,
-                                context.settings.memory().mostNamed()));
+                                named -> ResetRoom.fits(context.state.layout(), named)));
         ids = new RequestIds(context, shared);
         evictor = new Evictor(context, this);
         parts = new PartsWriter(context, this, shared);

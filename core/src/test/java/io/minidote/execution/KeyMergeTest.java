@@ -1,0 +1,128 @@
+package io.minidote.execution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.management.ThreadMXBean;
+import io.minidote.base.Bytes;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.Pieces;
+import io.minidote.crdt.Pieces.Verb;
+import io.minidote.crdt.Prepared;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.Sequence;
+import io.minidote.crdt.TwoPhaseSet;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.state.Location;
+import io.minidote.state.Slot;
+import java.lang.management.ManagementFactory;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// The memory that the merge or reset of one large key needs.
+class KeyMergeTest {
+
+    private static final Location KEY = new Location(Bytes.of("0"), Bytes.of("key"));
+
+    private record Side<S extends Crdt<S, O, E>, O, E>(
+            DataType<S, O, E> type, S state, VectorClock clock) {
+
+        @SuppressWarnings("unchecked") // no operation is refused
+        Side<S, O, E> with(String name, O operation) {
+            var replica = new ReplicaId(name, 1);
+            var dot = new Dot(replica, clock.get(replica) + 1);
+            var effect = ((Prepared.Effect<E>) state.prepare(operation, replica)).effect();
+            return new Side<>(
+                    type,
+                    state.apply(
+                            effect, new Stamp(dot, dot, clock, new HybridTime(clock.total() + 1))),
+                    clock.with(dot));
+        }
+
+        Side<S, O, E> add(String name, int count) {
+            var side = this;
+            for (var i = 0; i < count; i++) {
+                var number = Bytes.of(side.clock.total() + 1);
+                var value = Bytes.of("v".repeat(1_000) + name + number.text());
+                var reader = type.pieces().reader();
+                var operations =
+                        switch (type.name()) {
+                            case "map_rr" ->
+                                    reader.read(
+                                            Verb.FIELDS, List.of(value, number), Pieces.Target.ANY);
+                            case "stream" ->
+                                    reader.read(
+                                            Verb.ENTRY,
+                                            List.of(number, number, value),
+                                            Pieces.Target.ANY);
+                            default -> reader.read(Verb.ADD, List.of(value), Pieces.Target.ANY);
+                        };
+                side = side.with(name, operations.getFirst());
+            }
+            return side;
+        }
+
+        S merge(Side<S, O, E> other, LongPredicate fits) {
+            return new KeyMerge(Optional.empty(), other.clock, fits)
+                    .merge(
+                            KEY,
+                            Slot.EMPTY.with(type, state),
+                            clock,
+                            Slot.EMPTY.with(type, other.state))
+                    .get(type);
+        }
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Side<S, O, E> large(DataType<S, O, E> type) {
+        return new Side<>(type, type.empty(), VectorClock.EMPTY).add("a", 2_000);
+    }
+
+    static Stream<DataType<?, ?, ?>> collections() {
+        return Stream.of(
+                AddWinsSet.TYPE,
+                ScoredSet.TYPE,
+                RecursiveResetMap.TYPE,
+                Sequence.TYPE,
+                EntryStream.TYPE);
+    }
+
+    @ParameterizedTest
+    @MethodSource("collections")
+    <S extends Crdt<S, O, E>, O, E> void aMergeAsksOnlyForTheRoomOfItsResult(
+            DataType<S, O, E> type) {
+        var common = large(type);
+        var here = common.add("a", 5);
+        var there = common.add("b", 5);
+        var room = new long[] {common.state.weight() * 5 / 4};
+        var merged = here.merge(there, bytes -> (room[0] -= bytes) >= 0);
+        assertThat(merged.equals(here.state.merge(here.clock, there.state, there.clock))).isTrue();
+        assertThatThrownBy(() -> here.add("a", 1_500).merge(there, _ -> false))
+                .isInstanceOf(MergeRefused.class);
+    }
+
+    @Test
+    void theResetOfATwoPhaseSetCopiesNoPathForEachElement() {
+        var set = large(TwoPhaseSet.TYPE);
+        var reset = new TwoPhaseSet.Operation.Reset();
+        var _ = set.with("a", reset); // loads the classes
+        var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        var before = threads.getCurrentThreadAllocatedBytes();
+        var after = set.with("a", reset).state;
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before)
+                .isLessThan(250L * set.state.size());
+        assertThat(after.removed().size()).isEqualTo(set.state.size());
+    }
+}
