@@ -232,7 +232,8 @@ public final class MemoryGuard {
         var measured = use;
         return queued < LARGE
                 || measured == null
-                || measured.content() + COPIES * queued < plan.headroom(measured).limit(Claim.BACKGROUND);
+                || measured.content() + COPIES * queued
+                        < plan.headroom(measured).limit(Claim.BACKGROUND);
     }
 
     /// Whether readers should hurry, and garbage should be collected.

@@ -164,6 +164,9 @@ final class MemoryWatch {
     private static void report(Served node, MemoryUse use) {
         var hasBackups = node.door().hasBackups();
         node.guard().reportProcess(use, hasBackups, System.nanoTime());
+        if (node.guard().isMerging()) {
+            node.door().endFollowers("a merge in place needs its memory");
+        }
         if (hasBackups
                 && node.guard().isMerging()
                 && node.door().endIdleBackups(Duration.ZERO) > 0) {

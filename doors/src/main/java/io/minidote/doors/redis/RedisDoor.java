@@ -10,6 +10,7 @@ import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.control.SentinelClients;
 import io.minidote.doors.redis.control.Tunable;
+import io.minidote.doors.redis.export.FollowerCommands;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
@@ -237,6 +238,11 @@ public final class RedisDoor implements AutoCloseable {
                         .toList();
         ended.forEach(Connected::close);
         return ended.size();
+    }
+
+    /// Closes all followers and exports of RDB files, which releases their views.
+    public void endFollowers(String why) {
+        FollowerCommands.endAll(context, why);
     }
 
     public SlowLog slowLog() {

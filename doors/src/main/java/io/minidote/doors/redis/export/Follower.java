@@ -126,7 +126,7 @@ final class Follower {
         }
     }
 
-    private void giveUp(String why) {
+    void giveUp(String why) {
         if (connection.channel().isActive()) {
             LOG.warn("closing the follower {}: {}", connection.clientInfo().remote(), why);
         }

@@ -162,4 +162,9 @@ public final class FollowerCommands {
         }
         reply.accept(Answer.error("no follower of this node has this id"));
     }
+
+    /// Closes all followers and exports of RDB files.
+    public static void endAll(DoorContext door, String why) {
+        Follower.all(door).forEach(follower -> follower.giveUp(why));
+    }
 }
