@@ -409,13 +409,13 @@ return all
         }
     }
 
-@Test
-void aStalledExportCanBeEnded() throws IOException {
-repeat(40, "'SETRANGE', i, 1000000, 'x'");
-var stalled = closedLater(client(door));
-assertThat(stalled.ask("MINIDOTE.RDB", "ANY")).contains("data");
-assertThat(info(a, "connected_followers")).isEqualTo("1");
-door.endFollowers("a test");
-awaitInfo(a, "connected_followers", "0"::equals);
-}
+    @Test
+    void aStalledExportCanBeEnded() throws IOException {
+        repeat(40, "'SETRANGE', i, 1000000, 'x'");
+        var stalled = closedLater(client(door));
+        assertThat(stalled.ask("MINIDOTE.RDB", "ANY")).contains("data");
+        assertThat(info(a, "connected_followers")).isEqualTo("1");
+        door.endFollowers("a test");
+        awaitInfo(a, "connected_followers", "0"::equals);
+    }
 }
