@@ -16,8 +16,9 @@ final class PauseTurns {
     private final ReplicaContext context;
     private final Set<String> connected = new TreeSet<>();
 
-    /// The members that have agreed in this round.
-    private final Set<ReplicaId> agreed = new TreeSet<>();
+    /// The names of the members that have agreed in this round. A member's successor may be known
+    /// only from the state that is to be merged.
+    private final Set<String> agreed = new TreeSet<>();
 
     private long round;
     private boolean isWanted;
@@ -53,7 +54,7 @@ final class PauseTurns {
                         .filter(member ->
                                 connected.contains(member.name())
                                         && context.accepts(member, PeerMessage.OfPause.LEVEL)
-                                        && !agreed.contains(member))
+                                        && !agreed.contains(member.name()))
                         .toList();
         if (!context.steadyTime.isBefore(nextAsk)) {
             nextAsk = context.steadyTime.plus(context.settings.limits().retryAfter());
@@ -73,7 +74,7 @@ final class PauseTurns {
             }
             case PeerMessage.MayPause(var answered) -> {
                 if (answered == round) {
-                    agreed.add(from);
+                    agreed.add(from.name());
                 }
             }
         }

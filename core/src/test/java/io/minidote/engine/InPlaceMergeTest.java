@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
@@ -195,5 +196,15 @@ class InPlaceMergeTest extends TransferScenario {
         }
         pass(80);
         assertBothHave(100);
+    }
+
+    @Test
+    void theSuccessorOfAMemberConsentsToThePause() {
+        begin(_ -> false);
+        write(a, 0, 30);
+        a.prune();
+        a.restartAs(new ReplicaId("a", 77));
+        healFor(20);
+        assertThat(b.replays).isNotEmpty();
     }
 }
