@@ -111,7 +111,7 @@ class TortureTest {
                         "✓ P15 failover",
                         "✓ P16 copies",
                         "P11 bounded      untested")
-                .containsPattern("n1 +threads +[-1-9]")
+                .containsPattern("java +threads +[-1-9]")
                 .containsPattern("✓ P8 available .*\\([1-9].* times while cut off")
                 .containsPattern("kill +[1-9][0-9]* times")
                 .containsPattern("partition +[1-9][0-9]* times");

@@ -44,7 +44,8 @@ import java.util.stream.Collectors;
 /// inside this process. Closing it removes all of them, however the run ends.
 final class TestEnvironment implements AutoCloseable {
 
-    private static final Duration ASKING = Duration.ofSeconds(10);
+    /// For a digest, a node reads all its data.
+    private static final Duration ASKING = Duration.ofSeconds(90);
 
     /// Maximum wait of a client for one reply.
     private static final Duration CLIENT_PATIENCE = Duration.ofSeconds(7);

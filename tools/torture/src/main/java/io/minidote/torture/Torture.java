@@ -44,6 +44,7 @@ public final class Torture {
     private static final Duration PROGRESS = Duration.ofSeconds(5);
     private static final Duration ENDING_FAULTS = Duration.ofSeconds(60);
     private static final Duration AGREEING = Duration.ofSeconds(120);
+    private static final Duration AGREEING_WHEN_FULL = Duration.ofMinutes(6);
     private static final int SECONDS_TO_CLEAN_UP = 30;
 
     private static final int SEEDS_OF_FAR_CLOCKS = 4;
@@ -341,7 +342,9 @@ public final class Torture {
             TestEnvironment site, List<Client> clients, Recorder recorder, Report report)
             throws IOException, InterruptedException {
         var arena = site.arena();
-        var agreement = new Agreement(site.witnesses()).await(AGREEING);
+        var agreement =
+                new Agreement(site.witnesses())
+                        .await(options.full() ? AGREEING_WHEN_FULL : AGREEING);
         report.add(List.of(agreement.clocks(), agreement.states()));
         var ages = clients.stream().mapToInt(Client::age).max().orElse(0) + 1;
         report.add(

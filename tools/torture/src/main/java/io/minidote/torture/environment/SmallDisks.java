@@ -71,12 +71,22 @@ public final class SmallDisks implements AutoCloseable {
     }
 
     /// Fills a node's disk.
-    public void fill(String node) throws IOException {
+    public void fill(String node) throws IOException, InterruptedException {
+        var most = disk(node).toFile().getUsableSpace() - 32 * MIB;
+        if (size.equals(SIZE_FOR_FULL_NODES) && most > 0) {
+            try {
+                // Writing that much would take longer than the fault.
+                Shell.run(
+                        "fallocate", "--length", "" + most, disk(node).resolve(BALLAST).toString());
+            } catch (IOException _) {
+                // The writes below fill the disk.
+            }
+        }
         try (var ballast =
                 FileChannel.open(
                         disk(node).resolve(BALLAST),
                         StandardOpenOption.CREATE,
-                        StandardOpenOption.WRITE)) {
+                        StandardOpenOption.APPEND)) {
             var free = disk(node).toFile().getUsableSpace();
             for (var size = MIB; size >= 1 << 12; size /= 16) {
                 while (free >= size) {

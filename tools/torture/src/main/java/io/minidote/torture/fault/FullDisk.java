@@ -25,7 +25,7 @@ record FullDisk(List<String> nodes) implements Fault {
     }
 
     @Override
-    public void begin(FaultTarget arena) throws IOException, NotNow {
+    public void begin(FaultTarget arena) throws IOException, InterruptedException, NotNow {
         for (var node : nodes) {
             arena.demandServing(node);
         }
