@@ -1,4 +1,15 @@
-package io.minidote.crdt;
+package io.minidote.transaction;
+
+import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.GrowOnlySet;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.RemoveWinsSet;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StringValue;
+import io.minidote.crdt.TwoPhaseSet;
 
 /// The number of elements that an effect changes one by one, as a measure of its work. A run of a
 /// list counts once.
