@@ -12,6 +12,7 @@ import io.minidote.state.Objects;
 import io.minidote.state.Slot;
 import java.util.Arrays;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the chunks of [ImageChunks] in their order.
@@ -25,6 +26,9 @@ final class ImageChunkReader implements Weighed {
 
     private final LoadedObjects objects;
     private ImageReader image = new ImageReader();
+
+    /// May replace an array by an equal one.
+    UnaryOperator<Bytes> sharing = UnaryOperator.identity();
 
     /// The numbers of the current bucket's records.
     private @Nullable ReplicaNumbers numbers;
@@ -87,7 +91,7 @@ final class ImageChunkReader implements Weighed {
         missing -= more;
         if (missing == 0) {
             if (kind == ImageChunks.ARRAY) {
-                image.addArray(Bytes.owning(part));
+                image.addArray(sharing.apply(Bytes.owning(part)));
             } else {
                 image.addPage(Bytes.owning(part));
             }

@@ -4,6 +4,7 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
+import io.minidote.base.SharedBytes;
 import io.minidote.broadcast.Chain;
 import io.minidote.broadcast.Head;
 import io.minidote.clock.CausalReader;
@@ -284,6 +285,12 @@ public final class SavedCodec {
                     };
             return new Reader(
                     true, new LoadedObjects(Objects.NONE.builder(), Objects.NONE::get, passes));
+        }
+
+        /// Shares the leaves of large objects with another reader.
+        public Reader sharing(SharedBytes shared) {
+            images.sharing = shared::share;
+            return this;
         }
 
         /// Decodes the next chunk. The value is the number of its answers and objects.

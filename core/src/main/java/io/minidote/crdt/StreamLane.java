@@ -1,10 +1,12 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteTree;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import java.util.BitSet;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -105,19 +107,12 @@ public record StreamLane(
     /// The lane after both histories, if both sides have it.
     StreamLane merge(VectorClock mine, StreamLane other, VectorClock theirs, LongConsumer room) {
         var newest = last >= other.last ? this : other;
-        var rest = new StreamEntries[] {StreamEntries.EMPTY};
+        var rest = new StreamEntries[] {notRemovedAt(other, theirs, room)};
         Consumer<StreamEntry> add =
                 entry -> {
                     room.accept(entry.weight());
                     rest[0] = rest[0].with(entry);
                 };
-        entries.forEach(
-                0,
-                entry -> {
-                    if (!theirs.contains(entry.dot()) || other.hasEventOf(entry)) {
-                        add.accept(entry);
-                    }
-                });
         var known = other.countTo(Math.max(last, mine.get(replica)));
         var from =
                 rest[0].isEmpty()
@@ -125,6 +120,26 @@ public record StreamLane(
                         : Math.max(known, other.countUpTo(rest[0].at(rest[0].size() - 1).id()));
         other.entries.forEach(from, add);
         return newest.with(rest[0]);
+    }
+
+    /// The entries that the other side has not removed. They keep their leaves.
+    private StreamEntries notRemovedAt(StreamLane other, VectorClock theirs, LongConsumer room) {
+        var removed = new BitSet();
+        var index = new int[1];
+        entries.forEach(
+                0,
+                entry ->
+                        removed.set(
+                                index[0]++,
+                                theirs.contains(entry.dot()) && !other.hasEventOf(entry)));
+        var rest = entries;
+        for (var to = removed.length(); to > 0; ) {
+            var from = removed.previousClearBit(to - 1) + 1;
+            room.accept(ByteTree.SMALL_BYTES); // for the divided leaf
+            rest = rest.without(from, to);
+            to = removed.previousSetBit(from - 1) + 1;
+        }
+        return rest;
     }
 
     /// Whether it has this very entry. Another one may have its id: after the stream was removed,

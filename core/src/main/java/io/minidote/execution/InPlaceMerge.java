@@ -2,6 +2,7 @@ package io.minidote.execution;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.base.SharedBytes;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.clock.ReplicaId;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// data before they remove it.
 ///
 /// A _merge by keys_ reads the donor's state and an own snapshot side by side. It holds the result
-/// so far, and both versions of one key. Only it finds the
+/// so far, and both versions of one key, which share their equal leaves. Only it finds the
 /// [fragments][io.minidote.eviction.Fragments] of a cache.
 public final class InPlaceMerge {
 
@@ -231,13 +232,14 @@ public final class InPlaceMerge {
 
     // --- the merge by keys
 
-    private SavedKeys keys(Supplier<Optional<Bytes>> chunks) {
-        return new SavedKeys(reader -> read(chunks, reader));
+    private SavedKeys keys(Supplier<Optional<Bytes>> chunks, SharedBytes shared) {
+        return new SavedKeys(reader -> read(chunks, reader), shared);
     }
 
     private Result byKeys() {
-        var mine = keys(source.mine());
-        var theirs = keys(source.theirs());
+        var shared = new SharedBytes();
+        var mine = keys(source.mine(), shared);
+        var theirs = keys(source.theirs(), shared);
         var lost = plan.lost().copy(plan::mine);
         var keyMerge = new KeyMerge(Optional.of(lost), plan.theirs(), fits);
         var objects = Objects.in(layout);

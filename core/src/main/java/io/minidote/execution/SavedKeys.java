@@ -2,6 +2,7 @@ package io.minidote.execution;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
+import io.minidote.base.SharedBytes;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
@@ -32,13 +33,14 @@ final class SavedKeys {
     }
 
     private final Deque<Objects.Entry<?, ?, ?>> decoded = new ArrayDeque<>();
-    private final SavedCodec.Reader reader = SavedCodec.Reader.streaming(decoded::add);
+    private final SavedCodec.Reader reader;
     private final Predicate<SavedCodec.Reader> chunks;
     private boolean hasChunks = true;
 
     /// @param chunks passes the next chunk to a reader, and returns whether there was one
-    SavedKeys(Predicate<SavedCodec.Reader> chunks) {
+    SavedKeys(Predicate<SavedCodec.Reader> chunks, SharedBytes shared) {
         this.chunks = chunks;
+        reader = SavedCodec.Reader.streaming(decoded::add).sharing(shared);
     }
 
     /// The position of the next key; null at the end.

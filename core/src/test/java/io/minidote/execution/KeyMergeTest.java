@@ -4,11 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
+import io.minidote.base.ArrayOf;
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
+import io.minidote.base.SharedBytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -21,11 +26,22 @@ import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.image.ImageWriter;
+import io.minidote.membership.Membership;
+import io.minidote.membership.Upgrade;
 import io.minidote.state.Location;
+import io.minidote.state.Objects;
+import io.minidote.state.RememberedReplies;
+import io.minidote.state.SavedState;
 import io.minidote.state.Slot;
+import io.minidote.state.View;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -75,6 +91,43 @@ class KeyMergeTest {
             return side;
         }
 
+        Side<S, O, E> reloaded(SharedBytes shared) {
+            var objects = Objects.NONE.builder();
+            objects.put(KEY.object(type), state);
+            var view =
+                    new View(
+                            clock,
+                            VectorClock.EMPTY,
+                            HybridTime.ZERO,
+                            objects.build(),
+                            Membership.NONE,
+                            RememberedReplies.NONE,
+                            Upgrade.LEVEL,
+                            View.NEVER);
+            var chunks = new ArrayDeque<Bytes>();
+            SavedCodec.write(
+                    new SavedState(0, view, new TreeMap<>(), HybridTime.ZERO, new TreeMap<>()),
+                    new SavedCodec.Sink() {
+                        @Override
+                        public void chunk(Bytes chunk) {
+                            chunks.add(chunk);
+                        }
+
+                        @Override
+                        public void early(ByteBuffer piece) {
+                            throw new AssertionError("a chunk of an image is short");
+                        }
+                    });
+            var keys =
+                    new SavedKeys(
+                            reader ->
+                                    !chunks.isEmpty()
+                                            && reader.accept(chunks.remove())
+                                                    instanceof Decoded.Value<Integer>,
+                            shared);
+            return new Side<>(type, keys.take(keys.next()).get(KEY.key()).get(type), clock);
+        }
+
         S merge(Side<S, O, E> other, LongPredicate fits) {
             return new KeyMerge(Optional.empty(), other.clock, fits)
                     .merge(
@@ -111,6 +164,40 @@ class KeyMergeTest {
         assertThat(merged.equals(here.state.merge(here.clock, there.state, there.clock))).isTrue();
         assertThatThrownBy(() -> here.add("a", 1_500).merge(there, _ -> false))
                 .isInstanceOf(MergeRefused.class);
+    }
+
+    /// Otherwise a node that one key fills could not merge after a long cut.
+    @ParameterizedTest
+    @MethodSource("collections")
+    <S extends Crdt<S, O, E>, O, E> void bothSavedVersionsAndTheirMergeShareMostMemory(
+            DataType<S, O, E> type) {
+        var common = large(type);
+        var shared = new SharedBytes();
+        var here = common.add("a", 5).reloaded(shared);
+        var there = common.add("b", 5).reloaded(shared);
+        var merged = here.merge(there, _ -> true);
+
+        assertThat(leafBytes(type, List.of(here.state, there.state, merged)))
+                .isBetween(2_000_000L, leafBytes(type, List.of(merged)) * 11 / 10);
+    }
+
+    /// The length of all arrays in the images, each counted once.
+    private static <S extends Crdt<S, O, E>, O, E> long leafBytes(
+            DataType<S, O, E> type, List<S> states) {
+        var lengths = new IdentityHashMap<Object, Integer>();
+        var image =
+                new ImageWriter(
+                        new ImageWriter.Sink() {
+                            @Override
+                            public void array(Bytes array) {
+                                lengths.put(ArrayOf.bytes(array), array.length());
+                            }
+
+                            @Override
+                            public void page(ByteWriter page) {}
+                        });
+        states.forEach(state -> type.writeImage(state, image));
+        return lengths.values().stream().mapToLong(length -> length).sum();
     }
 
     @Test

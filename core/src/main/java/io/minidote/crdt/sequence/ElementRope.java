@@ -274,8 +274,16 @@ public final class ElementRope extends Rope<ElementRope> {
         private final List<Bytes> open = new ArrayList<>();
         private long length;
 
+        /// The leaf of a large rope that has the first open element. It replaces an equal new one.
+        private ElementRope source = EMPTY;
+
         Builder addAll(List<Bytes> elements) {
+            var large = elements instanceof View view && view.root.height > 1 ? view : null;
             for (var element : elements) {
+                if (large != null && large.leaf != source) {
+                    close();
+                    source = large.leaf;
+                }
                 if (length + element.length() > MOST_BYTES) {
                     close();
                 }
@@ -287,7 +295,11 @@ public final class ElementRope extends Rope<ElementRope> {
 
         private void close() {
             if (!open.isEmpty()) {
-                leaves.add(leaf(open));
+                var made = leaf(open);
+                leaves.add(
+                        made.size == source.size && made.cells.equals(source.cells)
+                                ? source
+                                : made);
                 open.clear();
                 length = 0;
             }

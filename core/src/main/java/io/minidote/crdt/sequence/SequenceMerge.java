@@ -28,6 +28,9 @@ public final class SequenceMerge {
     /// An estimate of the memory of a run without its elements.
     private static final long RUN_BYTES = 64;
 
+    /// A longer run shares its leaves with the side that it comes from.
+    private static final long MOST_COPIED = 1 << 20;
+
     /// A stretch of a run that the other side has completely or not at all.
     private record Piece(Place place, Run run, boolean news) {}
 
@@ -113,7 +116,7 @@ public final class SequenceMerge {
                     for (var element : run.elements()) {
                         bytes += element.length() + Integer.BYTES;
                     }
-                    room.accept(bytes);
+                    room.accept(Math.min(bytes, MOST_COPIED));
                     merged.add(run);
                 };
         while (here.hasNext() && there.hasNext()) {
