@@ -16,6 +16,7 @@ class NodeProcessTest {
     void nodesGetTheLaunchersOptionsForCompilerAndCollector() throws IOException {
         var launcher =
                 Files.readString(Path.of("..", "deploy", "bin", "minidote"))
+                        + Files.readString(Path.of("..", "deploy", "lib", "machine.sh"))
                         + Files.readString(Path.of("..", "deploy", "conf", "jvm.options"));
         var withheld =
                 Pattern.compile("-XX:\\w+=")
