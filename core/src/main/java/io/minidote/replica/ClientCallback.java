@@ -3,7 +3,8 @@ package io.minidote.replica;
 import java.util.function.Consumer;
 
 /// A callback that names the client of its request. The requests of one client keep their order,
-/// and clients are served in turn. With any other callback, the calling thread is the client.
+/// and clients are served in turn. All other callbacks count as one client: a Java program may hand
+/// its sequence of updates from thread to thread.
 ///
 /// @param client compared by identity
 public record ClientCallback(Object client, Consumer<Response> answer)

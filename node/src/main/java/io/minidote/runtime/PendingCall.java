@@ -44,7 +44,7 @@ public final class PendingCall implements CallId {
     /// @param blocks whether it may wait until another client writes something
     public PendingCall(Consumer<Response> answer, long bytes, long began, boolean blocks) {
         this.answer = answer;
-        client = answer instanceof ClientCallback named ? named.client() : Thread.currentThread();
+        client = answer instanceof ClientCallback named ? named.client() : PendingCall.class;
         this.blocks = blocks;
         this.bytes = bytes;
         this.began = began;

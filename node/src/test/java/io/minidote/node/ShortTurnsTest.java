@@ -75,4 +75,16 @@ class ShortTurnsTest {
             assertThat(ran).containsExactly("a1", "b1", "a2", "b2", "a3", "a4");
         }
     }
+
+    @Test
+    void aProgramKeepsItsOrderAcrossThreads() throws IOException {
+        try (var nodes = new Nodes(folder, "a").openAll()) {
+            var node = nodes.get("a");
+            var last = new CompletableFuture<Response>();
+            Runnable onAnotherThread = () -> send(node, last::complete, slow("3", () -> {}));
+            send(node, _ -> {}, slow("1", onAnotherThread), slow("2", () -> {}));
+            assertThat(Nodes.join(last)).isInstanceOf(Response.UpdatedEach.class);
+            assertThat(ran).containsExactly("1", "2", "3");
+        }
+    }
 }
