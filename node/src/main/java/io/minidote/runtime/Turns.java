@@ -196,12 +196,17 @@ final class Turns {
         if (node.archive.due(node.incarnation(), node.writer.appendedBytes(), now)) {
             inputs.add(new Input.Capture());
         }
-        var actions = step(inputs, limit);
-        var stepped = System.nanoTime();
-        if (!limit.left.isEmpty()) {
-            node.gateway.withdraw(limit.left);
-            node.mailbox.putBack(limit.left, limit.handled);
+        List<Action> actions;
+        try {
+            actions = step(inputs, limit);
+        } finally {
+            // Also after a failure: only the limit knows the rest of a divided batch.
+            if (!limit.left.isEmpty()) {
+                node.gateway.withdraw(limit.left);
+                node.mailbox.putBack(limit.left, limit.handled);
+            }
         }
+        var stepped = System.nanoTime();
         backlogged = node.mailbox.backlogged();
         perform(actions);
         node.gateway.endTurn();
