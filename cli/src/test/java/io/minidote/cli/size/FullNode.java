@@ -16,14 +16,12 @@ import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /// A small node that was filled until it refused, with a client that continues, and the other
 /// processes of an operation. A copy of its data directory lets it start over.
 final class FullNode {
-
-    /// The memory of a huge key beside the last shape. Other shapes get one pipeline.
-    private static final long SHARE = 300 << 10;
 
     private static final int PIPELINE_BYTES = 64 << 10;
 
@@ -54,7 +52,8 @@ final class FullNode {
         node = new SmallNode(folder, "a", size);
     }
 
-    void fill(List<Shape> shapes) throws Exception {
+    /// @param share the memory of each shape but the last, which gets the rest
+    void fill(List<Shape> shapes, ToLongFunction<Shape> share) throws Exception {
         node.start().serving();
         assign(node, "room", "r".repeat(1_000_000));
         assign(node, "probe", "0");
@@ -64,7 +63,7 @@ final class FullNode {
                     shape,
                     shape.equals(shapes.getLast())
                             ? Long.MAX_VALUE
-                            : node.usedMemory() + (shape.keys() == Shape.Keys.HUGE ? SHARE : 1));
+                            : node.usedMemory() + share.applyAsLong(shape));
         }
         assertThat(node.usedMemory()).as("the data of a full node").isGreaterThan(size.data / 2);
     }

@@ -202,7 +202,9 @@ record Shape(DataType<?, ?, ?> type, Keys keys, int valueBytes, boolean expires)
                         : keys.elements;
         var first = elements % perKey;
         var count = Math.clamp((64 << 10) / (bytes + 20), 1, perKey - first);
-        return new Batch(this, type.name() + ":" + elements / perKey, first, count, bytes);
+        var variant = "" + keys.ordinal() + (int) Math.log10(valueBytes) + (expires ? "e" : "l");
+        return new Batch(
+                this, type.name() + ":" + variant + elements / perKey, first, count, bytes);
     }
 
     @Override

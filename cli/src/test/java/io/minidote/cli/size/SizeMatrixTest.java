@@ -2,6 +2,7 @@ package io.minidote.cli.size;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.EntryStream;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +39,12 @@ class SizeMatrixTest {
 
     /// A regular expression for the names of the wanted cells.
     private static final String CELLS = "minidote.cells";
+
+    /// The name of a node that the shapes fill in equal shares. The largest values don't fit there.
+    private static final String TOGETHER = "together";
+
+    /// The memory of a huge key beside the last shape of the sample. Other shapes get one pipeline.
+    private static final long SHARE = 300 << 10;
 
     @TempDir private Path folder;
     private final List<String> failures = new ArrayList<>();
@@ -72,7 +80,9 @@ class SizeMatrixTest {
                                         : choose(Cell.of(operation).stream(), random));
         var wanted = Pattern.compile(System.getProperty("minidote.sample", "")).asPredicate();
         run(
+                "all+" + huge,
                 shapes,
+                shape -> shape.keys() == Shape.Keys.HUGE ? SHARE : 1,
                 cells.map(Cell::cheap).filter(cell -> wanted.test(cell.toString())).toList(),
                 size("reduced"));
     }
@@ -89,9 +99,18 @@ class SizeMatrixTest {
         backUp(RecursiveResetMap.TYPE);
     }
 
+    @Test
+    @DisabledIfSystemProperty(named = CELLS, matches = ".+")
+    void largestMembersMoveToOtherShards() throws Exception {
+        run(
+                new Shape(AddWinsSet.TYPE, Shape.Keys.HUGE, Shape.LARGEST, false),
+                List.of(new Cell(Cell.Operation.RESHARDING, Cell.Victim.NONE)),
+                SmallNode.Size.FULL);
+    }
+
     private void backUp(DataType<?, ?, ?> type) throws Exception {
         run(
-                List.of(new Shape(type, Shape.Keys.HUGE, 500, true)),
+                new Shape(type, Shape.Keys.HUGE, 500, true),
                 List.of(new Cell(Cell.Operation.BACKUP, Cell.Victim.NONE)),
                 SmallNode.Size.FULL);
     }
@@ -100,20 +119,31 @@ class SizeMatrixTest {
     @EnabledIfSystemProperty(named = CELLS, matches = ".+")
     @Timeout(value = 2, unit = TimeUnit.DAYS)
     void chosenCells() throws Exception {
-        var wanted = Pattern.compile(System.getProperty(CELLS)).asPredicate();
-        var count = 0;
-        for (var shape : Shape.all()) {
-            var cells =
-                    Stream.of(Cell.Operation.values())
-                            .flatMap(operation -> Cell.of(operation).stream())
-                            .filter(cell -> wanted.test(shape + "/" + cell))
+        var size = size("full");
+        var count = chosen(TOGETHER).size();
+        if (count > 0) {
+            var shapes =
+                    Shape.all().stream()
+                            .filter(shape -> shape.valueBytes() != Shape.LARGEST)
                             .toList();
+            run(TOGETHER, shapes, _ -> size.data * 7L / 8 / shapes.size(), chosen(TOGETHER), size);
+        }
+        for (var shape : Shape.all()) {
+            var cells = chosen(shape.toString());
             if (!cells.isEmpty()) {
-                run(List.of(shape), cells, size("full"));
+                run(shape, cells, size);
             }
             count += cells.size();
         }
         assertThat(count).as("cells that match " + CELLS).isPositive();
+    }
+
+    private static List<Cell> chosen(String data) {
+        var wanted = Pattern.compile(System.getProperty(CELLS)).asPredicate();
+        return Stream.of(Cell.Operation.values())
+                .flatMap(operation -> Cell.of(operation).stream())
+                .filter(cell -> wanted.test(data + "/" + cell))
+                .toList();
     }
 
     private static SmallNode.Size size(String usual) {
@@ -126,15 +156,25 @@ class SizeMatrixTest {
         return all.get(random.nextInt(all.size()));
     }
 
-    private void run(List<Shape> shapes, List<Cell> cells, SmallNode.Size size) throws Exception {
-        var name = (shapes.size() > 1 ? "all+" : "") + shapes.getLast() + "/";
+    private void run(Shape shape, List<Cell> cells, SmallNode.Size size) throws Exception {
+        run(shape.toString(), List.of(shape), _ -> size.data, cells, size);
+    }
+
+    private void run(
+            String data,
+            List<Shape> shapes,
+            ToLongFunction<Shape> share,
+            List<Cell> cells,
+            SmallNode.Size size)
+            throws Exception {
+        var name = data + "/";
         var full = new FullNode(Files.createTempDirectory(folder, "shape"), size);
         try {
             if (!completes(
                     name + "fill",
                     full,
                     () -> {
-                        full.fill(shapes);
+                        full.fill(shapes, share);
                         var restarts = cells.stream().anyMatch(Cell::restarts);
                         if (restarts) {
                             var _ = full.digest();
