@@ -1,5 +1,6 @@
 package io.minidote.base;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -53,10 +54,16 @@ public final class Iterators {
 
             @Override
             public boolean hasNext() {
-                while (!inner.hasNext() && source.hasNext()) {
+                while (!inner.hasNext()) {
+                    inner =
+                            Collections
+                                    .emptyIterator(); // releases its elements, which may be large
+                    if (!source.hasNext()) {
+                        return false;
+                    }
                     inner = function.apply(source.next());
                 }
-                return inner.hasNext();
+                return true;
             }
 
             @Override
@@ -70,7 +77,8 @@ public final class Iterators {
     }
 
     public static <T> Iterator<T> concat(Iterator<T> first, Iterator<T> second) {
-        return flatMap(List.of(first, second).iterator(), each -> each);
+        var left = new ArrayDeque<>(List.of(first, second));
+        return flatMap(Iterators.<Iterator<T>>until(left::poll), each -> each);
     }
 
     /// Groups consecutive elements. Only a batch of one element weighs more than `limit`.

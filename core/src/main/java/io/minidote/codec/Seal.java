@@ -1,5 +1,6 @@
 package io.minidote.codec;
 
+import io.minidote.base.Bytes;
 import java.util.zip.CRC32C;
 
 /// The checksum in front of bytes sent between nodes: the CRC32C of all that follows it. Bytes that
@@ -29,6 +30,18 @@ public final class Seal {
             claimed = claimed << 8 | sealed[i] & 0xFF;
         }
         return claimed == of(sealed);
+    }
+
+    /// The same without a copy.
+    public static boolean fits(Bytes sealed) {
+        if (sealed.length() < BYTES) {
+            return false;
+        }
+        var buffer = sealed.asBuffer();
+        var claimed = buffer.getInt();
+        var crc = new CRC32C();
+        crc.update(buffer);
+        return claimed == (int) crc.getValue();
     }
 
     private static int of(byte[] sealed) {

@@ -71,8 +71,9 @@ public record Portion(boolean continues, List<Piece> pieces) {
     /// Reads a portion or a [Payload]; empty if the data is damaged or of an unknown version.
     public static Optional<Portion> read(Bytes data) {
         if (isPortion(data)) {
-            var in = new ByteReader(data.slice(Seal.BYTES + 1, data.length()));
-            return Seal.fits(data.toArray())
+            var in = new ByteReader(data);
+            in.returnTo(Seal.BYTES + 1);
+            return Seal.fits(data)
                             && Decoded.of(in, Portion::readPieces)
                                     instanceof Decoded.Value<Portion>(var portion)
                     ? Optional.of(portion)
@@ -105,6 +106,11 @@ public record Portion(boolean continues, List<Piece> pieces) {
         var sealed = out.toArray();
         Seal.put(sealed);
         return Bytes.owning(sealed);
+    }
+
+    /// Upper bound of the length of [#write].
+    public long bytes() {
+        return HEAD + pieces.stream().mapToLong(Piece::bytes).sum();
     }
 
     /// The value that it gives to the `counter_b` at its key.

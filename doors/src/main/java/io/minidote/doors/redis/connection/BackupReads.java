@@ -10,6 +10,8 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.pieces.Description;
+import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.backup.Portion;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.DoorContext;
@@ -101,11 +103,20 @@ public final class BackupReads {
             case "LIMITS" -> limits();
             case "PATTERNS" -> patterns(open == null ? client.replica().view() : open.view);
             case "BEGIN" -> begin(request, client.replica().view());
-            case "NEXT" -> open == null ? NONE_OPEN : open.next();
+            case "NEXT" -> open == null ? NONE_OPEN : next(open);
             case "PROGRESS" -> open == null ? NONE_OPEN : open.progress();
             case "END" -> end() ? Answer.OK : NONE_OPEN;
             default -> Errors.SYNTAX;
         };
+    }
+
+    private Answer next(Moment export) {
+        try {
+            return export.next();
+        } catch (HeapFull _) {
+            var _ = end(); // it lacks the portion that had no room
+            return Errors.HEAP_FULL;
+        }
     }
 
     private static Answer patterns(View view) {
@@ -282,6 +293,7 @@ public final class BackupReads {
         }
 
         private Bytes write(Portion portion) {
+            FreeHeap.require(portion.bytes());
             var bytes = portion.write();
             var words = portion.pieces().stream().mapToLong(piece -> piece.words().size()).sum();
             var weight = Math.min(rest, bytes.length() + WORD_OVERHEAD * words);

@@ -4,6 +4,7 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.clock.VectorClock;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.export.KeyChanges;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.shard.Slots;
@@ -74,6 +75,9 @@ final class Feed implements AutoCloseable {
     private Iterator<Cargo> cargo = Collections.emptyIterator();
     private @Nullable Cargo postponed;
 
+    /// Whether the latest batch exceeds its limit. The next cargo is not made beside it.
+    private boolean isOverfull;
+
     // Requests for a complete round: the latest, the one of this round, the last finished one.
     private long requested;
     private long serving;
@@ -99,9 +103,9 @@ final class Feed implements AutoCloseable {
         return number == 0 || !uncopied.isEmpty();
     }
 
-    /// Whether this round has a further batch.
+    /// Whether this round may have a further batch.
     boolean hasMore() {
-        return postponed != null;
+        return postponed != null || isOverfull;
     }
 
     long sentKeys() {
@@ -130,6 +134,7 @@ final class Feed implements AutoCloseable {
             throws IOException, InterruptedException {
         if (open != null && open.number() == acknowledged) {
             open = null;
+            isOverfull = false;
             again.forEach(large::remove);
             stale.addAll(again);
             if (peek() == null && serving > served) {
@@ -260,7 +265,7 @@ final class Feed implements AutoCloseable {
         var loads = plan.lastSlots().stream().map(_ -> new ByteWriter()).toList();
         var bytes = 0L;
         var most = Math.min(MOST_BYTES, plan.most() / 4);
-        for (var count = 0; count < MOST_ITEMS; count++) {
+        for (var count = 0; count < MOST_ITEMS && bytes <= most; count++) {
             var next = peek();
             if (next == null
                     || count > 0
@@ -278,6 +283,8 @@ final class Feed implements AutoCloseable {
                 bytes += next.bytes();
             }
         }
+        isOverfull = bytes > most;
+        FreeHeap.require(bytes);
         return new Batch(++number, loads.stream().map(ByteWriter::toBytes).toList());
     }
 

@@ -6,6 +6,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.pieces.Piece;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.backup.Portion;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.data.Lifetimes;
@@ -90,6 +91,7 @@ final class MovedKeys {
     }
 
     private static Iterator<Cargo> cargo(Location at, long due, Portion portion) {
+        FreeHeap.require(portion.bytes());
         var pieces = portion.pieces();
         var first =
                 pieces.stream().map(each -> each.isConcurrent() ? each.singles().getFirst() : each);

@@ -5,6 +5,7 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.MalformedBytes;
 import io.minidote.clock.ReplicaId;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.backup.RestoreCommands;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Errors;
@@ -251,6 +252,9 @@ final class Mover {
         var ticket = number(request, 7) > 0 ? own.complete() : 0;
         try {
             return describe(own, own.next(acknowledged, again), ticket, ended);
+        } catch (HeapFull _) {
+            drop(); // it lacks the cargo that had no room
+            return Errors.HEAP_FULL;
         } catch (IOException failed) {
             if (own.lost().isEmpty()) {
                 drop();
