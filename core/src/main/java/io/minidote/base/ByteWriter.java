@@ -24,7 +24,7 @@ public class ByteWriter {
     private static final VarHandle WORDS =
             MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /// A value longer than [#LARGE].
+    /// A value outside the buffer, such as one longer than [#LARGE].
     ///
     /// @param at the number of bytes of [#buffer] before it
     private record Large(int at, Bytes value) {}
@@ -262,15 +262,20 @@ public class ByteWriter {
     /// The bytes themselves, without their length.
     public void writeRaw(Bytes value) {
         if (value.length() > LARGE) {
-            checkLimit(value.length());
-            largeBytes = Math.addExact(largeBytes, value.length());
-            large.add(new Large(length, value));
-            drain();
+            refer(value);
             return;
         }
         room(value.length());
         value.copyTo(buffer, length);
         length += value.length();
+    }
+
+    /// As [#writeRaw], but the value takes no room in the buffer: only the result copies it.
+    public void refer(Bytes value) {
+        checkLimit(value.length());
+        largeBytes = Math.addExact(largeBytes, value.length());
+        large.add(new Large(length, value));
+        drain();
     }
 
     /// A part of `value`, without its length.

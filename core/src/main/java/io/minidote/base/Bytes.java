@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
+import java.util.zip.CRC32C;
 
 /// Bytes as a value: immutable, ordered as unsigned bytes, printed as text where they are text.
 public final class Bytes implements Comparable<Bytes>, Weighed {
@@ -112,6 +113,11 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
     /// The bytes for reading, without a copy.
     public ByteBuffer asBuffer() {
         return ByteBuffer.wrap(bytes).asReadOnlyBuffer();
+    }
+
+    /// Adds the bytes to a checksum, without a copy.
+    public void addTo(CRC32C checksum) {
+        checksum.update(bytes);
     }
 
     /// Puts all bytes into a buffer, from its position on.

@@ -163,6 +163,14 @@ public final class SortedPairs {
     }
 
     public void add(long first, long second) {
+        if (comingCount > 0) {
+            addSoon(first, second); // only an empty tree can be built at once
+        } else {
+            insert(first, second);
+        }
+    }
+
+    private void insert(long first, long second) {
         if (root.size == MOST) {
             root = new Node(new long[2], new Node[] {root});
         }
@@ -205,7 +213,7 @@ public final class SortedPairs {
         PairSort.sort(firsts, seconds, comingCount);
         var left = root.size == 0 ? build() : comingCount;
         for (var i = 0; i < left; i++) {
-            add(firsts[i], seconds[i]);
+            insert(firsts[i], seconds[i]);
         }
         comingCount = 0;
         firsts = new long[0];

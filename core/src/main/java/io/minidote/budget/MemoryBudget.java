@@ -15,6 +15,9 @@ public final class MemoryBudget {
     /// The heap for a short element of an operation or a reply, without its bytes.
     public static final int ELEMENT = 100;
 
+    /// A process grows by less than this between two regular measurements.
+    private static final long AMPLE = 1L << 30;
+
     /// The holders of [accounts][Account].
     public enum Holder {
         SCRIPTS,
@@ -104,7 +107,9 @@ public final class MemoryBudget {
     /// Whether `bytes` more fit. Garbage is collected before a refusal, except for
     /// [Claim#BACKGROUND].
     public boolean fits(Claim claim, long bytes) {
-        return bytes <= room(claim, bytes);
+        var known = latest;
+        var isAmple = claim == Claim.MERGE && known != null && bytes <= free(claim, known) - AMPLE;
+        return isAmple || bytes <= room(claim, bytes);
     }
 
     /// After a collection there must be some more room, or each check would collect.

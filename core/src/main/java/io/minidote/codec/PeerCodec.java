@@ -203,7 +203,8 @@ public final class PeerCodec {
                 out.writeByte(STATE);
                 out.writeRaw(place);
                 out.writeInt(checksum(place, chunk.bytes()));
-                out.writeBytes(chunk.bytes());
+                out.writeVarint(chunk.bytes().length());
+                out.refer(chunk.bytes());
             }
             case PeerMessage.YouAreForgotten(var told, var remaining) -> {
                 out.writeByte(YOU_ARE_FORGOTTEN);
@@ -514,8 +515,8 @@ public final class PeerCodec {
 
     private static int checksum(Bytes place, Bytes chunk) {
         var crc = new CRC32C();
-        crc.update(place.toArray());
-        crc.update(chunk.toArray());
+        place.addTo(crc);
+        chunk.addTo(crc);
         return (int) crc.getValue();
     }
 

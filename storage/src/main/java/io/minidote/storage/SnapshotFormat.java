@@ -177,7 +177,7 @@ final class SnapshotFormat {
             var isCopied = early == 0 && length <= LONGEST_COPIED;
             var behindHeader = isCopied ? chunk : Bytes.EMPTY;
             if (isCopied) {
-                crc.update(chunk.asBuffer());
+                chunk.addTo(crc);
             } else {
                 writePiece(chunk.asBuffer());
             }

@@ -109,7 +109,7 @@ public sealed interface LinkFrame {
 
     /// @param sizeHint about how many bytes the content has
     default byte[] encode(int sizeHint) {
-        var out = new ByteWriter(sizeHint + ENVELOPE);
+        var out = new ByteWriter((this instanceof Messages ? sizeHint : 0) + ENVELOPE);
         out.writeInt(0);
         switch (this) {
             case Hello(var from, var to) -> {
@@ -146,13 +146,13 @@ public sealed interface LinkFrame {
             case PlainPiece(var piece, var last) -> {
                 out.writeByte(4);
                 out.writeBoolean(last);
-                out.writeRaw(piece);
+                out.refer(piece);
             }
             case Piece(var lane, var piece, var last) -> {
                 out.writeByte(8);
                 out.writeByte(LANES.indexOf(lane));
                 out.writeBoolean(last);
-                out.writeRaw(piece);
+                out.refer(piece);
             }
             case Ping(var wantsPacked) -> {
                 out.writeByte(9);
@@ -165,7 +165,7 @@ public sealed interface LinkFrame {
             case Packed(var length, var packed) -> {
                 out.writeByte(11);
                 out.writeVarint(length);
-                out.writeRaw(packed);
+                out.refer(packed);
             }
         }
         var bytes = out.toArray();
