@@ -59,11 +59,7 @@ final class FullNode {
         assign(node, "probe", "0");
         client.start();
         for (var shape : shapes) {
-            fill(
-                    shape,
-                    shape.equals(shapes.getLast())
-                            ? Long.MAX_VALUE
-                            : node.usedMemory() + share.applyAsLong(shape));
+            fill(shape, shape.equals(shapes.getLast()) ? Long.MAX_VALUE : share.applyAsLong(shape));
         }
         assertThat(node.usedMemory()).as("the data of a full node").isGreaterThan(size.data / 2);
     }
@@ -88,10 +84,16 @@ final class FullNode {
         try (var connection = node.connect()) {
             var limit = Capacity.of(connection.call(Capacity.REQUEST)).word();
             firsts.add(shape.after(0, limit));
+            var before = node.usedMemory(); // a sample, which lags behind quick writes
             for (var elements = 0;
-                    elements == 0 || memory == Long.MAX_VALUE || node.usedMemory() < memory; ) {
+                    elements == 0
+                            || memory == Long.MAX_VALUE
+                            || Math.max(
+                                            node.usedMemory() - before,
+                                            elements * (shape.valueBytes() + 30L))
+                                    < memory; ) {
                 var commands = new ArrayList<List<String>>();
-                var most = memory == Long.MAX_VALUE ? PIPELINE_BYTES : PIPELINE_BYTES / 16;
+                var most = memory > 16 * PIPELINE_BYTES ? PIPELINE_BYTES : PIPELINE_BYTES / 16;
                 for (var bytes = 0L; bytes < most; ) {
                     var batch = shape.after(elements, limit);
                     commands.addAll(batch.commands());

@@ -126,7 +126,7 @@ class SizeMatrixTest {
                     Shape.all().stream()
                             .filter(shape -> shape.valueBytes() != Shape.LARGEST)
                             .toList();
-            run(TOGETHER, shapes, _ -> size.data * 7L / 8 / shapes.size(), chosen(TOGETHER), size);
+            run(TOGETHER, shapes, _ -> size.data * 3L / 4 / shapes.size(), chosen(TOGETHER), size);
         }
         for (var shape : Shape.all()) {
             var cells = chosen(shape.toString());
