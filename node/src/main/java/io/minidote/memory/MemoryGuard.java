@@ -125,10 +125,11 @@ public final class MemoryGuard {
             decide(now);
         }
         var measured = use;
-        return measured == null
-                || isPaused
-                || !isFull
-                || measured.content() + 2 * bytes < plan.headroom(measured).utmost();
+        return measured == null || isPaused || !isFull || fits(bytes, measured, 0);
+    }
+
+    private boolean fits(long update, MemoryUse measured, long spare) {
+        return measured.content() + 2 * update + spare < plan.headroom(measured).utmost();
     }
 
     /// Reports the end of a collection of the whole heap.
@@ -156,7 +157,9 @@ public final class MemoryGuard {
             hopefulAt = now;
             collections = 0;
         } else if (collections >= COLLECTIONS && now - hopefulAt >= FUTILE_NANOS) {
-            tolerate(old, lack, free);
+            // The room for the copies of one large update is no reason to limit the data.
+            var fitsAlone = largest > free / 2 && fits(largest, measured, free / 2);
+            tolerate(old, lack, free, fitsAlone);
         }
         toleratedOld = Math.min(toleratedOld, old);
         toleratedLack = Math.min(toleratedLack, Math.max(0, lack) + free / 2);
@@ -183,13 +186,13 @@ public final class MemoryGuard {
         return data.hasReader() || isMerging || clientReads;
     }
 
-    private void tolerate(long old, long lack, long free) {
+    private void tolerate(long old, long lack, long free, boolean mayGrow) {
         if (old - toleratedOld > oldRoom) {
             toleratedOld = old - oldRoom / 4;
             return;
         }
         toleratedLack = Math.max(0, lack) + free / 2;
-        if (!isFull) {
+        if (!isFull && !mayGrow) {
             isFull = true;
             limitData.accept(Math.max(MIB, data.weight()));
         }

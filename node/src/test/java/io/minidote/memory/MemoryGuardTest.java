@@ -135,4 +135,18 @@ class MemoryGuardTest {
         assertThat(guard.hasRoomBehind(1 << 20)).isTrue();
         assertThat(guard.hasRoomBehind(4 << 20)).isFalse();
     }
+
+    @Test
+    void largeUpdateThatFitsAloneMayGrowTheData() {
+        old(0, false);
+        process(180, 0);
+        assertThat(guard.announce(30 << 20, now)).isTrue();
+        assertThat(guard.isPaused()).isTrue();
+
+        collectFor(3);
+        process(180, 0);
+
+        assertThat(guard.isPaused()).isFalse();
+        assertThat(dataLimit).isEqualTo(Long.MAX_VALUE);
+    }
 }
