@@ -192,6 +192,25 @@ class MemoryBudgetTest {
         assertWithinBudget();
     }
 
+    /// Each field leaves some KiB of garbage, partly among the old objects.
+    @Test
+    void expiringFieldsFillTheNodeUpToItsLimit() throws Exception {
+        try (var client = node.connect(PATIENCE)) {
+            Reply reply = new Reply.Number(1);
+            for (var i = 0; i < 1_000 && reply instanceof Reply.Number; i++) {
+                var words = new ArrayList<>(List.of("HSETEX", "h", "EX", "86400", "FIELDS", "500"));
+                for (var j = 0; j < 500; j++) {
+                    words.addAll(List.of(i + ":" + j, "v".repeat(700)));
+                }
+                reply = client.call(words);
+            }
+            assertThat(reply).matches(it -> it.failsWith("OOM"));
+            assertThat(client.call("HSCAN", "h", "0", "COUNT", "2000").orFail().many()).hasSize(2);
+            assertThat(client.call("DEL", "h").orFail().number()).isOne();
+        }
+        assertWithinBudget();
+    }
+
     @Test
     void stalledBackupIsEndedWhenUpdatesNeedItsMemory() throws Exception {
         write(3_000, "a".repeat(20_000), 2);

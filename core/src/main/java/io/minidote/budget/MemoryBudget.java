@@ -32,6 +32,7 @@ public final class MemoryBudget {
 
     private volatile long size;
     private volatile Runnable collection;
+    private volatile Runnable youngCollection = () -> {};
     private volatile @Nullable Supplier<Headroom> meter;
     private volatile @Nullable Headroom latest;
 
@@ -50,7 +51,9 @@ public final class MemoryBudget {
         size = Math.min(largestHeap, heap);
     }
 
-    public void collectWith(Runnable whole) {
+    /// @param young frees only the new garbage, in milliseconds
+    public void collectWith(Runnable young, Runnable whole) {
+        youngCollection = young;
         collection = whole;
     }
 
@@ -118,10 +121,26 @@ public final class MemoryBudget {
         if (needed <= free || claim == Claim.BACKGROUND) {
             return free;
         }
-        if (needed < size - reserve()) {
-            collect();
+        var slack = claim == Claim.REQUEST ? reserve() / 2 : headroom().spare() / 4;
+        if (needed >= size - reserve()) {
+            return free - slack;
         }
-        return free(claim) - (claim == Claim.REQUEST ? reserve() / 2 : headroom().spare() / 4);
+        if (claim == Claim.REQUEST && needed <= freeOfSurvivors(claim) - slack) {
+            youngCollection.run();
+            free = freeOfSurvivors(claim) - slack;
+            if (needed <= free) {
+                return free;
+            }
+        }
+        collect();
+        return freeOfSurvivors(claim) - slack;
+    }
+
+    /// The room without the newest objects. Other threads can fill the heap with garbage again
+    /// right after a collection.
+    private long freeOfSurvivors(Claim claim) {
+        var known = meter;
+        return known == null ? free(claim) : free(claim, known.get());
     }
 
     /// The room for a whole request whose size is estimated before it begins. An eighth of the heap

@@ -91,4 +91,17 @@ class ClaimsTest {
         assertThat(account.fits(Claim.REQUEST, 1)).isTrue();
         assertThat(budget.held()).containsEntry(MemoryBudget.Holder.SEARCH_RESULTS, 20L);
     }
+
+    @Test
+    void newGarbageNeitherRefusesARequestNorCostsAWholeCollection() {
+        var busy = new MemoryBudget(1_600, () -> 1_590, this::collect);
+        busy.measureWith(() -> new Headroom(1_600, 1_400, 80, 120, live + garbage));
+        assertThat(busy.fits(Claim.REQUEST, 300)).isTrue();
+        assertThat(collections).isZero();
+        assertThat(busy.fits(Claim.REQUEST, 900)).isTrue();
+        assertThat(collections).isOne();
+
+        busy.collectWith(() -> live = 1_400, this::collect);
+        assertThat(busy.fits(Claim.REQUEST, 300)).as("the new objects are alive").isFalse();
+    }
 }

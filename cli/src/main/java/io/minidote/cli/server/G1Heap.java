@@ -6,11 +6,13 @@ import java.lang.management.CompilationMXBean;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import javax.management.JMException;
+import javax.management.ObjectName;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// The heap of this JVM.
 final class G1Heap implements HeapRoom.Heap {
@@ -20,6 +22,7 @@ final class G1Heap implements HeapRoom.Heap {
     private static final int GARBAGE = 128 << 10;
     private static final int MOST_ARRAYS = 1 << 15;
     private static final int LEAST_FREE_PERCENT = 4;
+    private static final long ENOUGH_TO_EVACUATE = 128 << 20;
     private static final Duration ADJUST_EVERY = Duration.ofMillis(10);
 
     private final HotSpotDiagnosticMXBean options =
@@ -47,6 +50,9 @@ final class G1Heap implements HeapRoom.Heap {
     private long spacedMillis = idleMillis;
     private int least = -1;
     private int most = -1;
+
+    /// The content after a full collection, while the heap stays nearly full.
+    private long afterFullCollection;
 
     private G1Heap() {}
 
@@ -156,23 +162,69 @@ final class G1Heap implements HeapRoom.Heap {
         }
     }
 
+    void collectYoung() {
+        var _ = fillYoung(MOST_ARRAYS);
+    }
+
+    /// Makes garbage until a young collection has run, and returns the number of its arrays.
+    private int fillYoung(int mostArrays) {
+        var before = collections();
+        var arrays = 0;
+        for (; collections() == before && arrays < mostArrays; arrays++) {
+            garbage = new byte[GARBAGE];
+        }
+        return arrays;
+    }
+
     private static int freePercent(long used, long size) {
         return size <= used ? 0 : (int) (100 * (size - used) / size);
     }
 
-    /// G1 empties such regions only in the young collections that follow, and a calm node has few.
-    /// So this makes garbage until they free no more.
     @Override
     public void compact(boolean isUrgent) throws InterruptedException {
+        if (isUrgent) {
+            compactAtOnce();
+        } else {
+            evacuate(false);
+        }
+    }
+
+    /// G1 needs free regions to empty others. A heap without any stays full of garbage, unless a
+    /// collection stops the node.
+    private synchronized void compactAtOnce() throws InterruptedException {
+        evacuate(true);
+        var limit = Runtime.getRuntime().maxMemory();
+        if (content() < limit - Math.min(limit / 6, ENOUGH_TO_EVACUATE)) {
+            afterFullCollection = 0;
+        } else if (content() > afterFullCollection + HeapRoom.LEAST_ROOM) {
+            collectFully();
+            afterFullCollection = content();
+        }
+    }
+
+    /// A histogram begins with such a collection, whereas [System#gc] only marks.
+    private static void collectFully() {
+        try {
+            ManagementFactory.getPlatformMBeanServer()
+                    .invoke(
+                            new ObjectName("com.sun.management:type=DiagnosticCommand"),
+                            "gcClassHistogram",
+                            new Object[] {new String[0]},
+                            new String[] {String[].class.getName()});
+        } catch (JMException unsupported) {
+            LoggerFactory.getLogger(G1Heap.class).debug("no full collection", unsupported);
+        }
+    }
+
+    /// G1 empties such regions only in the young collections that follow, and a calm node has few.
+    /// So this makes garbage until they free no more.
+    private void evacuate(boolean isUrgent) throws InterruptedException {
         var arrays = 0;
         var lowest = Long.MAX_VALUE;
         var useless = 0;
         for (var i = 0; i < MOST_COLLECTIONS && useless < 2; i++) {
             var paused = pausedMillis();
-            var canary = new WeakReference<>(new Object());
-            while (!canary.refersTo(null) && arrays++ < MOST_ARRAYS) {
-                garbage = new byte[GARBAGE];
-            }
+            arrays += fillYoung(MOST_ARRAYS - arrays);
             useless = content() < lowest - (1 << 20) ? 0 : useless + 1;
             lowest = Math.min(lowest, content());
             if (!isUrgent) {

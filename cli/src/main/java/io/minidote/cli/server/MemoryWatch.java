@@ -85,7 +85,7 @@ final class MemoryWatch {
             }
             return;
         }
-        budget.collectWith(heap.get()::collect);
+        budget.collectWith(heap.get()::collectYoung, heap.get()::collect);
         if (plan.total() > 0) {
             if (plan.total() < MemoryPlan.LEAST_TOTAL) {
                 LOG.warn(
@@ -188,6 +188,7 @@ final class MemoryWatch {
         var nextLook = 0L;
         var relievedAt = 0L;
         var reliefMillis = 0L;
+        var leastContent = 0L; // since the latest relief
         while (true) {
             var now = runtime.getUptime();
             room.limitTo(Math.max(free, ceiling - free / 2));
@@ -202,8 +203,15 @@ final class MemoryWatch {
                 nextLook = runtime.getUptime() + LOOK_MILLIS;
             }
             var node = served;
+            leastContent = Math.min(leastContent, heap.content());
+            // G1's own marking begins too late for a heap that can't grow.
+            var isFilling =
+                    node != null
+                            && node.guard().isHeapTight()
+                            && heap.content() > leastContent + free;
             var isWanted =
-                    heap.size() > Math.max(ceiling, smallest)
+                    isFilling
+                            || heap.size() > Math.max(ceiling, smallest)
                             || node != null && node.guard().isScarce();
             // While a reader keeps the memory, collections free little, and take its processor.
             var isUrgent = node != null && node.guard().awaitsCollection();
@@ -212,6 +220,7 @@ final class MemoryWatch {
                 if (node != null) {
                     node.guard().reportCollection();
                 }
+                leastContent = heap.content();
                 relievedAt = runtime.getUptime();
                 reliefMillis = relievedAt - now;
             }
