@@ -24,6 +24,10 @@ final class PeerReports {
     /// Time between two searches for members that were silent and are reachable again.
     private static final Duration LOOK_EVERY = Duration.ofMillis(10);
 
+    /// The received bytes that are reported at once. The sender's window may be smaller than the
+    /// one here; this is a quarter of the smallest default.
+    private static final long MUCH = 1 << 20;
+
     private final ReplicaContext context;
     private final Writer writer;
     private final ClientRequests clientRequests;
@@ -45,6 +49,9 @@ final class PeerReports {
 
     /// Bytes of updates received since the last report.
     private long received;
+
+    /// Covers [#MUCH] bytes that the last report has omitted, because they were not yet on disk.
+    private Optional<VectorClock> omitted = Optional.empty();
 
     PeerReports(
             ReplicaContext context,
@@ -279,7 +286,9 @@ final class PeerReports {
 
     /// Whether [#reportIfDue] would send a report.
     boolean isDue() {
-        var much = received >= context.settings.limits().windowBytes() / 4;
+        var much =
+                received >= Math.min(MUCH, context.settings.limits().windowBytes() / 4)
+                        || omitted.isPresent() && context.published().clock().covers(omitted.get());
         return (much || !context.steadyTime.isBefore(nextReport)) && hasNews() && hasData();
     }
 
@@ -287,8 +296,11 @@ final class PeerReports {
     void reportIfDue() {
         if (isDue()) {
             nextReport = context.steadyTime.plus(context.settings.limits().reportEvery());
-            received = 0;
             reported = context.published().clock();
+            omitted =
+                    (received >= MUCH ? Optional.of(context.delivered()) : omitted)
+                            .filter(clock -> !reported.covers(clock));
+            received = 0;
             reportedStable = context.stability.stable();
             reportedTime = context.published().time();
             var contacts = contacts();
