@@ -72,6 +72,9 @@ public final class InPlaceMerge {
     /// The clock of the replay.
     private VectorClock delivered = VectorClock.EMPTY;
 
+    /// Whether a replay has ended at its highest weight, before it lacked memory.
+    private boolean isCutShort;
+
     /// @param fits whether the process has room for this many more bytes
     public InPlaceMerge(MergePlan plan, Source source, Layout layout, LongPredicate fits) {
         this.plan = plan;
@@ -88,16 +91,25 @@ public final class InPlaceMerge {
         if (!hasFrames()) {
             return byKeys();
         }
-        var isCache = plan.fragments() != null;
+        if (plan.fragments() != null) {
+            return either(this::byKeys, this::replay);
+        }
+        // Collections take long in a nearly full heap, so a replay fills it only as the last way.
+        return either(
+                () -> replay(plan.mostWeight()),
+                () -> isCutShort ? either(this::byKeys, this::replay) : byKeys());
+    }
+
+    private Result either(Supplier<Result> first, Supplier<Result> second) {
         try {
-            return isCache ? byKeys() : replay();
+            return first.get();
         } catch (MergeRefused refused) {
             if (refused.kind() == MergeRefused.Kind.WEIGHT) {
                 throw refused;
             }
         }
         source.dropped();
-        return isCache ? replay() : byKeys();
+        return second.get();
     }
 
     /// The origins of which the donor lacks updates.
@@ -153,18 +165,25 @@ public final class InPlaceMerge {
     }
 
     private Result replay() {
+        return replay(Long.MAX_VALUE);
+    }
+
+    /// @param peak the weight beyond which the frames may not make the data grow on the way
+    private Result replay(long peak) {
         var theirs = loadTheirs();
         delivered = plan.theirs();
         var lost = plan.lost().copy(() -> delivered);
         var objects =
-                delivered.covers(plan.mine()) ? theirs.view().objects() : replayOn(theirs, lost);
+                delivered.covers(plan.mine())
+                        ? theirs.view().objects()
+                        : replayOn(theirs, lost, peak);
         return new Result(
                 saved(objects, theirs.view().answers()),
                 new Input.MergedInPlace(plan.donor(), lost, List.of()),
                 true);
     }
 
-    private Objects replayOn(SavedState theirs, LostWrites lost) {
+    private Objects replayOn(SavedState theirs, LostWrites lost, long peak) {
         var state =
                 new WorkingState(
                         theirs.view(),
@@ -177,6 +196,7 @@ public final class InPlaceMerge {
                         .map(origin ->
                                 new Frames(origin, theirs.heads().getOrDefault(origin, Head.START)))
                         .toList();
+        var most = Math.max(peak, state.weight());
         var unchecked = 0L;
         while (!delivered.covers(plan.mine())) {
             var before = delivered;
@@ -188,6 +208,10 @@ public final class InPlaceMerge {
                         MergeRefused.Kind.INPUT, "the log here does not continue it");
             }
             if (unchecked >= FRAME_BYTES) {
+                if (state.weight() > most && !delivered.covers(plan.mine())) {
+                    isCutShort = true;
+                    throw new MergeRefused(MergeRefused.Kind.ROOM, "the log here adds too much");
+                }
                 if (state.objects() != loaded && loaded != Objects.NONE) {
                     loaded.takeBack("the log has newer data");
                 }

@@ -292,6 +292,8 @@ final class Cluster {
             paused = Optional.empty();
             var source =
                     new InPlaceMerge.Source() {
+                        boolean readsOwn;
+
                         @Override
                         public Supplier<Optional<Bytes>> theirs() {
                             return each(transfers.received.iterator());
@@ -299,6 +301,7 @@ final class Cluster {
 
                         @Override
                         public Supplier<Optional<Bytes>> mine() {
+                            readsOwn = true;
                             return each(SavedCodec.chunks(merge.own()).iterator());
                         }
 
@@ -315,11 +318,19 @@ final class Cluster {
                         }
 
                         @Override
-                        public void dropped() {}
+                        public void dropped() {
+                            readsOwn = false;
+                        }
                     };
             Input outcome;
             try {
-                var result = new InPlaceMerge(merge.plan(), source, layout, _ -> true).run();
+                var result =
+                        new InPlaceMerge(
+                                        merge.plan(),
+                                        source,
+                                        layout,
+                                        _ -> fitsByKeys || !source.readsOwn)
+                                .run();
                 adopt(result.state());
                 replays.add(result.isReplayed());
                 outcome = result.input();
@@ -442,6 +453,9 @@ final class Cluster {
 
     /// No chunk of a state transfer is longer.
     int chunkBytes = StateChunk.USUAL_BYTES;
+
+    /// Whether a merge in place has room to read both states.
+    boolean fitsByKeys = true;
 
     /// Runs before a merge continues.
     Runnable betweenSlices = () -> {};

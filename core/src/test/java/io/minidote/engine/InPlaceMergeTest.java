@@ -135,6 +135,26 @@ class InPlaceMergeTest extends TransferScenario {
         assertBothHave(60);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aReplayExceedsTheLimitOnlyAsTheLastWay(boolean fitsByKeys) {
+        begin(_ -> false);
+        cluster.fitsByKeys = fitsByKeys;
+        write(a, 0, 95);
+        delete(a, 0, 95);
+        write(a, 100, 110);
+        write(b, 100, 190);
+        b.prune();
+        cluster.fate =
+                message ->
+                        message.content() instanceof PeerMessage.Updates
+                                ? List.of()
+                                : List.of(message);
+        healFor(10);
+        assertThat(a.replays).containsExactly(!fitsByKeys);
+        assertThat(a.view.objects().count(BUCKET).keys()).isEqualTo(90);
+    }
+
     @Test
     void twoMembersPauseOneAfterTheOther() {
         begin(_ -> false);
