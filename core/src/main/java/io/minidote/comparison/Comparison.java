@@ -56,6 +56,12 @@ public final class Comparison {
     private final ReplicaId self;
     private final Duration retryAfter;
     private final Duration pause;
+
+    /// Behind its pause a slice waits for this number of changes, but at most for this time.
+    private final long changesForSlice;
+
+    private final Duration rest;
+
     private final SortedSet<ReplicaId> participants;
     private final Differences differences;
     private final int sliceBits;
@@ -70,6 +76,9 @@ public final class Comparison {
 
     /// The time at which the open request is repeated, or the next round begins.
     private Instant due = Instant.MIN;
+
+    /// The number of published events that ends the rest before the next slice.
+    private long awaitedEvents;
 
     private int requests;
     private int failures;
@@ -98,6 +107,8 @@ public final class Comparison {
                         MOST_SLICE_BITS,
                         Long.SIZE - Long.numberOfLeadingZeros(weight / settings.sliceBytes()));
         pause = isUrgent ? Duration.ZERO : settings.pauseAfter(weight >> sliceBits);
+        changesForSlice = (weight >> sliceBits) / settings.bytesPerChange();
+        rest = settings.restAfter(pause);
     }
 
     /// The time between two slices. It also follows the last one.
@@ -123,6 +134,10 @@ public final class Comparison {
         if (now.isBefore(due) || isComplete() || failure.isPresent()) {
             return;
         }
+        if (host.published().clock().total() < awaitedEvents && now.isBefore(due.plus(rest))) {
+            return;
+        }
+        awaitedEvents = 0;
         var hasLost = participants.retainAll(host.reachable());
         if (round == null) {
             beginRound(now);
@@ -209,6 +224,10 @@ public final class Comparison {
         roundsOfSlice = 0;
         failures = 0;
         due = differences.named.isEmpty() ? now.plus(pause) : now;
+        awaitedEvents =
+                differences.named.isEmpty()
+                        ? host.published().clock().total() + changesForSlice
+                        : 0;
     }
 
     /// Lets the participants drop their views.

@@ -146,6 +146,23 @@ class ComparisonTest extends TransferScenario {
         assertThat(jobs(b)).map(HashJob::isUrgent).containsExactly(false, true, true, true);
     }
 
+    @Test
+    void theBackgroundFollowsTheChangesButNeverStops() {
+        var weight = a.view.objects().weight();
+        a.step(
+                new Input.Compare(
+                        new ComparisonSettings(
+                                Duration.ofSeconds(40), weight / 15, weight / 16, 0, weight / 64)));
+        IntStream.range(0, 65).forEach(_ -> cluster.pass(1_000));
+        assertThat(jobs(b)).hasSize(2);
+
+        for (var i = 0; i < 40; i++) {
+            a.update(add("more " + i));
+            cluster.pass(250);
+        }
+        assertThat(jobs(b)).hasSizeBetween(8, 13);
+    }
+
     private static List<HashJob> jobs(Machine machine) {
         return machine.wanted.stream()
                 .filter(Action.Hash.class::isInstance)
