@@ -129,10 +129,10 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
         /// faster, and at once.
         private static final int WHOLE = 32;
 
-        /// The cost of adding an element or a member, in bytes of text. A container with shorter
-        /// children on average stays whole.
-        private static final int ELEMENT = 64;
+        /// The weight of an element beside its text.
+        private static final int ELEMENT = 16;
 
+        /// An object with shorter members on average stays whole. Each added member keeps a dot.
         private static final int MEMBER = 512;
 
         private static final byte NAME = '.';
@@ -170,8 +170,8 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
         private static boolean isDivided(JsonValue value, Pieces.Sink sink) {
             return value.length() > sink.limit()
                     && value.kind().isContainer()
-                    && value.length() / (value.kind() == JsonValue.Kind.ARRAY ? ELEMENT : MEMBER)
-                            >= value.size();
+                    && (value.kind() == JsonValue.Kind.ARRAY
+                            || value.length() / MEMBER >= value.size());
         }
 
         /// The text of a value, without the children that [#fill] adds.

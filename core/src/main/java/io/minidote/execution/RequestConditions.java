@@ -42,6 +42,11 @@ public final class RequestConditions implements Writing.Conditions {
     }
 
     @Override
+    public boolean isLoad() {
+        return isLoad;
+    }
+
+    @Override
     public @Nullable Shareholder shareholder() {
         request.strongWrites().noteLimit();
         var shareholder = request.surroundings.shareholder();

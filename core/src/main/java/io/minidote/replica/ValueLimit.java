@@ -29,11 +29,13 @@ public record ValueLimit(long bytes) {
     public <S extends Crdt<S, O, E>, O, E> Prepared<E> update(
             Writing writing, Key<S, O, E> key, O operation) {
         Supplier<S> state = () -> writing.read(key);
-        var refusal =
-                refusal(
-                        Math.max(
-                                reach(operation, state::get),
-                                key.type().reach(operation, state, bytes)));
+        // A document that is restored in pieces has more metadata than its original.
+        var most =
+                key.type().hasJsonValues() && writing.conditions().isLoad()
+                        ? bytes + Math.min(bytes / 16, Long.MAX_VALUE - bytes)
+                        : bytes;
+        var ofType = key.type().reach(operation, state, most);
+        var refusal = refusal(Math.max(reach(operation, state::get), ofType > most ? ofType : 0));
         return refusal.isPresent()
                 ? Prepared.refused(refusal.get())
                 : writing.update(key, operation);

@@ -84,6 +84,10 @@ public interface Writing {
         /// imports.
         default void markAsLoad() {}
 
+        default boolean isLoad() {
+            return false;
+        }
+
         /// Null if the transaction does not run on the newest state of its replica, and so can use
         /// no limit.
         @Nullable Shareholder shareholder();

@@ -246,4 +246,27 @@ class LargeJsonTest {
                     .containsOnly(sites.a.state);
         }
     }
+
+    /// An insert before another element takes the usual path.
+    @Test
+    void manyElementsAreAppendedCheaplyAndWithTheSameResult() {
+        var sites = Shape.NUMBERS.sites(100);
+        var large = "[" + "12345,".repeat(2_000) + "{}]";
+        var values =
+                IntStream.range(0, 5_000)
+                        .mapToObj(i ->
+                                JsonText.of(
+                                        i % 2_000 == 1
+                                                ? large
+                                                : i % 3 == 0 ? "{\"n\":[1]}" : "" + i))
+                        .toList();
+        var append = new JsonOperation.Insert(JsonPlace.ROOT, JsonOperation.Insert.END, values);
+        sites.b.update(append);
+        assertThat(allocatedByEach(1, _ -> sites.a.update(append)))
+                .isLessThan(1_000L * values.size());
+        sites.settle();
+        assertThat(sites.a.state.equals(sites.b.state)).isTrue();
+        assertThat(sites.a.state.root().size())
+                .isEqualTo(Shape.NUMBERS.count(100) + 2 * values.size());
+    }
 }

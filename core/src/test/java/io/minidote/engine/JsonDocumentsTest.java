@@ -20,6 +20,7 @@ import io.minidote.json.JsonText;
 import io.minidote.membership.Release;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.ValueLimit;
 import java.lang.management.ManagementFactory;
@@ -188,6 +189,23 @@ class JsonDocumentsTest {
                                 new JsonOperation.Merge(
                                         JsonPlace.ROOT, json("{'s':null,'m':123456789}"))))
                 .isInstanceOf(Response.Updated.class);
+    }
+
+    @Test
+    void aLoadMayFillTheLimitWithText() {
+        begin("[]");
+        var last =
+                new JsonOperation.Insert(
+                        JsonPlace.ROOT, 0, List.of(json("'" + "v".repeat(996) + "'")));
+        var insert = Change.all(List.of(new Change<>(KEY, last)), new ValueLimit(1_000));
+        assertThat(a.update(VectorClock.EMPTY, insert)).isInstanceOf(Response.Refused.class);
+        Intent load =
+                writing -> {
+                    writing.conditions().markAsLoad();
+                    return insert.on(writing);
+                };
+        assertThat(a.update(VectorClock.EMPTY, load)).isInstanceOf(Response.Updated.class);
+        assertThat(a.update(VectorClock.EMPTY, load)).isInstanceOf(Response.Refused.class);
     }
 
     private Response limited(JsonOperation operation) {

@@ -1,16 +1,21 @@
 package io.minidote.crdt.json;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.crdt.json.Assigned.Strength;
 import io.minidote.json.JsonText;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the changes of one effect to nodes.
 ///
 /// @param time packed
 record Application(Dot dot, long time, Seen seen) {
+
+    /// More elements are appended together.
+    private static final int MANY = 32;
 
     JsonNode apply(JsonNode root, JsonEffect.Change change) {
         return root.update(
@@ -55,7 +60,32 @@ record Application(Dot dot, long time, Seen seen) {
                                     new Removal(Seen.ALL)
                                             .all(old, owner)
                                             .plus(element, true, owner));
+            if (i == 0 && values.size() > MANY && endsWith(changed, step.key())) {
+                return append(changed, gap.key(dot, 1), values.subList(1, values.size()));
+            }
         }
         return changed;
+    }
+
+    private static boolean endsWith(JsonNode array, OrderKey key) {
+        var elements = array.children;
+        return array.hidden == null
+                && !elements.isEmpty()
+                && elements.key(elements.count() - 1).equals(key);
+    }
+
+    /// Appends elements as text, without a node for each.
+    private JsonNode append(JsonNode array, OrderKey first, List<JsonText> values) {
+        var text = new ByteWriter();
+        for (var value : values) {
+            text.writeByte(',');
+            text.writeRaw(value.bytes());
+        }
+        var notes = List.of(new Note(0, first, null, 0, List.of()));
+        var end = Objects.requireNonNull(array.children.pieces()).leaves();
+        var packer = array.children.begin(end);
+        packer.addAll(
+                new Slice(text.toBytes(), 1, text.length(), values.size(), notes, false), dot);
+        return array.with(array.children.end(packer, end, end, null), null);
     }
 }

@@ -118,6 +118,12 @@ class LazyPiecesTest {
         assertThat(ofDocument(verb, text, step).isValid()).isFalse();
     }
 
+    @Test
+    void anArrayOfShortValuesIsDivided() {
+        var elements = "\"a short value of the array\",{\"n\":[1]},".repeat(230_000);
+        check(JsonDocument.TYPE, List.of(ofDocument(Verb.ASSIGN, "[" + elements + "0]")));
+    }
+
     private static Piece ofDocument(Verb verb, String... words) {
         return new Piece(
                 Piece.root(JsonDocument.TYPE), verb, Stream.of(words).map(Bytes::of).toList());
