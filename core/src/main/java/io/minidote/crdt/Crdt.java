@@ -55,6 +55,15 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return 0;
     }
 
+    /// The number of elements that a removal passes in a few milliseconds.
+    int SOME = 1_024;
+
+    /// An operation that removes up to `most` elements, for a type whose reset may name too many.
+    /// Empty if there are none.
+    default Optional<O> removalOfSome(int most) {
+        return Optional.empty();
+    }
+
     /// Checks the effect again when the transaction commits. This state is the newest one here,
     /// with the transaction's earlier changes; an interactive transaction was prepared on an older
     /// one. The result may be another effect of the same kind, which [#undoes] must treat alike.

@@ -30,7 +30,11 @@ public record FieldLives(RecursiveResetMap map) {
                     map.expires()
                             ? FieldAssignments.split(assign, each -> at(each, time))
                             : List.of(assign);
-            case Operation.Reset _, Operation.Leave _, Operation.Delete _ -> List.of(operation);
+            case Operation.Reset _,
+                    Operation.ResetWithLives _,
+                    Operation.Leave _,
+                    Operation.Delete _ ->
+                    List.of(operation);
         };
     }
 

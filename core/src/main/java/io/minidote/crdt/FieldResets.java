@@ -12,7 +12,13 @@ import java.util.List;
 import java.util.Map;
 
 /// Resets objects of [Fields], and drops what the resets leave once they are stable.
-record FieldResets(Fields base) {
+///
+/// @param dropsLives whether [#clear] resets times to live without their names
+record FieldResets(Fields base, boolean dropsLives) {
+
+    FieldResets(Fields base) {
+        this(base, false);
+    }
 
     List<Field.Effect<?, ?, ?>> prepareResets(Collection<Field<?, ?, ?>> fields, ReplicaId self) {
         var resets = new ArrayList<Field.Effect<?, ?, ?>>();
@@ -41,8 +47,16 @@ record FieldResets(Fields base) {
 
     /// The resets of the fields that [#clear] would not empty without one, in ascending order.
     List<Field.Effect<?, ?, ?>> prepareClear(ReplicaId self) {
+        if (dropsLives && base.objects().countNamed() == base.dues().dues().size()) {
+            return List.of();
+        }
         var resets = new ArrayList<Field.Effect<?, ?, ?>>();
-        base.objects().forEachNamed((field, object) -> addReset(field, object, self, resets));
+        base.objects()
+                .forEachNamed((field, object) -> {
+                    if (!dropsLives || field.type() != Expiry.TYPE) {
+                        addReset(field, object, self, resets);
+                    }
+                });
         resets.sort(Comparator.comparing(Field.Effect::field));
         return resets;
     }
@@ -51,7 +65,7 @@ record FieldResets(Fields base) {
     /// seen. Only the remaining objects are written.
     Fields clear(List<Field.Effect<?, ?, ?>> resets, Stamp stamp) {
         if (resets.stream().anyMatch(reset -> reset.field().type() == Deletions.TYPE)) {
-            return new FieldResets(base.apply(resets, stamp)).clear(List.of(), stamp);
+            return new FieldResets(base.apply(resets, stamp), dropsLives).clear(List.of(), stamp);
         }
         if (base.objects().isSparse()) {
             var rest = base.apply(resets, stamp);
@@ -119,7 +133,10 @@ record FieldResets(Fields base) {
         return base.find(effect.field()).apply(effect.effect(), stamp);
     }
 
-    private static Crdt<?, ?, ?> withoutSeen(Crdt<?, ?, ?> object, Stamp stamp) {
+    private Crdt<?, ?, ?> withoutSeen(Crdt<?, ?, ?> object, Stamp stamp) {
+        if (dropsLives && object instanceof Expiry expiry) {
+            return expiry.apply(new Expiry.Operation.Reset(), stamp);
+        }
         return object instanceof StringValue string
                 ? string.apply(new StringValue.Effect.Reset(List.of()), stamp)
                 : object;

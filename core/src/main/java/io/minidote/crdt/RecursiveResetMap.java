@@ -68,6 +68,11 @@ public record RecursiveResetMap(Fields fields)
 
         record Reset() implements Operation {}
 
+        /// A reset that leaves no times to live to concurrent updates, and so need not name them.
+        record ResetWithLives() implements Operation {
+            public static final int LEVEL = 5;
+        }
+
         /// Removes the strings in fields, and wins over concurrent updates of them: see
         /// [Deletions].
         ///
@@ -119,6 +124,13 @@ public record RecursiveResetMap(Fields fields)
             }
         }
 
+        /// A [Clear] that also drops the times to live that its stamp has seen.
+        record ClearWithLives(List<Field.Effect<?, ?, ?>> resets) implements Effect {
+            public ClearWithLives {
+                resets = List.copyOf(resets);
+            }
+        }
+
         /// The named fields whose strings or times to live are changed.
         default List<Bytes> strings() {
             return switch (this) {
@@ -126,6 +138,7 @@ public record RecursiveResetMap(Fields fields)
                         isAboutString(effect.field()) ? List.of(effect.field().key()) : List.of();
                 case Assign(var all) -> names(all, _ -> true);
                 case Clear(var resets) -> names(resets, RecursiveResetMap::isAboutString);
+                case ClearWithLives(var resets) -> names(resets, RecursiveResetMap::isAboutString);
                 case Remove(var resets) -> names(resets, RecursiveResetMap::isAboutString);
             };
         }
@@ -283,6 +296,10 @@ public record RecursiveResetMap(Fields fields)
             case Operation.Assign assign -> Prepared.as(FieldAssignments.prepare(assign, fields));
             case Operation.Remove(var gone) -> reset(withLives(gone), self);
             case Operation.Reset() -> reset(fields.living(), self);
+            case Operation.ResetWithLives() ->
+                    Prepared.as(
+                            new Effect.ClearWithLives(
+                                    new FieldResets(fields, true).prepareClear(self)));
             case Operation.Delete(var gone) ->
                     Prepared.as(
                             new Effect.Remove(
@@ -321,6 +338,25 @@ public record RecursiveResetMap(Fields fields)
     @Override
     public long namedByReset() {
         return fields.objects().countNamed();
+    }
+
+    /// The part of [#namedByReset] that [Operation.ResetWithLives] does not name.
+    public int lives() {
+        return fields.dues().dues().size();
+    }
+
+    @Override
+    public Optional<Operation> removalOfSome(int most) {
+        var some =
+                fields.objects()
+                        .some(
+                                most,
+                                size(),
+                                (field, object) ->
+                                        field.type() != Expiry.TYPE
+                                                && object.exists()
+                                                && !fields.isHidden(field));
+        return some.isEmpty() ? Optional.empty() : Optional.of(new Operation.Remove(some));
     }
 
     /// Removing a string also removes its expiry.
@@ -377,7 +413,8 @@ public record RecursiveResetMap(Fields fields)
     public Prepared<Effect> confirm(Effect effect, ReplicaId self) {
         return switch (effect) {
             case Effect.Update(var update) -> update(fields.confirm(update, self));
-            case Effect.Assign _, Effect.Remove _, Effect.Clear _ -> Prepared.as(effect);
+            case Effect.Assign _, Effect.Remove _, Effect.Clear _, Effect.ClearWithLives _ ->
+                    Prepared.as(effect);
         };
     }
 
@@ -399,7 +436,8 @@ public record RecursiveResetMap(Fields fields)
             }
             case Operation.Assign assign ->
                     Optional.of(updates(update -> FieldAssignments.undoes(assign, update)));
-            case Operation.Reset() -> Optional.of(effect -> !deletes(effect));
+            case Operation.Reset _, Operation.ResetWithLives _ ->
+                    Optional.of(effect -> !deletes(effect));
             case Operation.Delete _ -> Optional.empty();
             case Operation.Leave(var removal, _) -> undoes(removal);
         };
@@ -432,13 +470,16 @@ public record RecursiveResetMap(Fields fields)
                     case Effect.Assign(var all) -> fields.apply(all, stamp);
                     case Effect.Remove(var resets) -> fields.apply(resets, stamp);
                     case Effect.Clear(var resets) -> new FieldResets(fields).clear(resets, stamp);
+                    case Effect.ClearWithLives(var resets) ->
+                            new FieldResets(fields, true).clear(resets, stamp);
                 });
     }
 
     @Override
     public Prepared<Operation> again(Effect effect, Predicate<Dot> saw, HybridTime time) {
         return switch (effect) {
-            case Effect.Remove _, Effect.Clear _ -> Prepared.refused("it takes something away");
+            case Effect.Remove _, Effect.Clear _, Effect.ClearWithLives _ ->
+                    Prepared.refused("it takes something away");
             case Effect.Assign assign -> FieldAssignments.again(assign, fields, saw, time);
             case Effect.Update(var update) ->
                     switch (fields.again(update, saw, time)) {

@@ -16,6 +16,7 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     private static final int REMOVE = 2;
     private static final int CLEAR = 3;
     private static final int ASSIGN = 4;
+    private static final int CLEAR_WITH_LIVES = 5;
 
     RecursiveResetMapType() {
         super(
@@ -45,7 +46,7 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
         return switch (effect) {
             case Effect.Update(var update) -> Fields.removes(update);
             case Effect.Assign _ -> false;
-            case Effect.Remove _, Effect.Clear _ -> true;
+            case Effect.Remove _, Effect.Clear _, Effect.ClearWithLives _ -> true;
         };
     }
 
@@ -62,6 +63,7 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
             case Effect.Update(var update) -> Fields.level(update);
             case Effect.Assign _ -> FieldAssignments.LEVEL;
             case Effect.Clear _ -> 2;
+            case Effect.ClearWithLives _ -> Operation.ResetWithLives.LEVEL;
             case Effect.Remove(var resets) ->
                     resets.stream().mapToInt(Fields::level).max().orElse(0);
         };
@@ -82,6 +84,7 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
             case Effect.Assign(var all) -> write(ASSIGN, all, out);
             case Effect.Remove(var resets) -> write(REMOVE, resets, out);
             case Effect.Clear(var resets) -> write(CLEAR, resets, out);
+            case Effect.ClearWithLives(var resets) -> write(CLEAR_WITH_LIVES, resets, out);
         }
     }
 
@@ -95,7 +98,7 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
 
     @Override
     public Effect readEffect(CausalReader in) {
-        var kind = Codes.readKind(in, ASSIGN);
+        var kind = Codes.readKind(in, CLEAR_WITH_LIVES);
         if (kind == ASSIGN) {
             return new Effect.Assign(
                     in.readAscending("fields", FieldAssignments::read, Field.Effect::field));
@@ -105,7 +108,11 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
         }
         List<Field.Effect<?, ?, ?>> resets =
                 in.readAscending("fields", Field::readEffect, Field.Effect::field);
-        return kind == REMOVE ? new Effect.Remove(resets) : new Effect.Clear(resets);
+        return switch (kind) {
+            case REMOVE -> new Effect.Remove(resets);
+            case CLEAR -> new Effect.Clear(resets);
+            default -> new Effect.ClearWithLives(resets);
+        };
     }
 
     @Override

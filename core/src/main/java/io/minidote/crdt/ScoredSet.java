@@ -361,6 +361,12 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         return members.countNamed();
     }
 
+    @Override
+    public Optional<Operation> removalOfSome(int most) {
+        var some = members.some(most, size(), (_, score) -> score.exists());
+        return some.isEmpty() ? Optional.empty() : Optional.of(new Operation.Remove(some));
+    }
+
     private List<Seen> increased() {
         var increased = new ArrayList<Seen>();
         members.forEachNamed((member, score) -> {

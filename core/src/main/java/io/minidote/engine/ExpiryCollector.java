@@ -189,6 +189,8 @@ final class ExpiryCollector implements ExpiredKeys {
             return false;
         }
         writer.collect(expired);
+        // A large key takes several transactions, and counts in the last one.
+        expired.removeIf(each -> context.state.slot(each.location()).lives());
         count(expired);
         return true;
     }

@@ -249,7 +249,15 @@ final class ExpiryRules {
     }
 
     private <S extends Crdt<S, O, E>, O, E> void reset(OpenKey key, DataType<S, O, E> type) {
-        var _ = keys.change(key, type, type.reset().orElseThrow());
+        if (type == RecursiveResetMap.TYPE && LargeResets.unnamedLives(key, keys.level()) > 0) {
+            var _ =
+                    keys.change(
+                            key,
+                            RecursiveResetMap.TYPE,
+                            new RecursiveResetMap.Operation.ResetWithLives());
+        } else {
+            var _ = keys.change(key, type, type.reset().orElseThrow());
+        }
     }
 
     // --- changes of the time to live
@@ -371,6 +379,9 @@ final class ExpiryRules {
     /// content. If the key has expired, and only objects that never expire are left, the change
     /// does not bring back the others.
     void end(OpenKey key) {
+        if (key.staysExpired) {
+            return;
+        }
         if (key.isBegun) {
             forgetIfEmpty(key);
         } else if (key.isSpared && key.draft(Expiry.TYPE) == null) {

@@ -106,7 +106,8 @@ public final class NewNames {
             RecursiveResetMap.Effect effect,
             RecursiveResetMap before,
             RecursiveResetMap after) {
-        if (effect instanceof RecursiveResetMap.Effect.Clear) {
+        if (effect instanceof RecursiveResetMap.Effect.Clear
+                || effect instanceof RecursiveResetMap.Effect.ClearWithLives) {
             if (!has(name(Location.of(key)))) {
                 vanishes(allFields(Location.of(key)));
             }

@@ -71,6 +71,9 @@ public final class OpenKey {
     /// Whether the request changes content here, and not only the time to live.
     boolean isBegun;
 
+    /// Whether the request removes only some of its expired content, so that the life must stay.
+    boolean staysExpired;
+
     /// Whether it is strong, and the request adds to it without the group: see [StrongWrites].
     boolean isSpared;
 

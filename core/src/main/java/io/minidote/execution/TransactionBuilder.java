@@ -11,8 +11,6 @@ import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
-import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.NamedRequest;
@@ -27,7 +25,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /// A request while its intent runs: its open keys and their effects. It changes nothing until it is
@@ -280,6 +277,13 @@ public final class TransactionBuilder implements Writing {
             return replaced;
         }
         var open = keys.open(key.bucket(), key.key());
+        if (resetsMuch(open, key.type(), operation)) {
+            separate(); // a repetition might find less memory
+            var instead = new LargeResets(this, open).replace(key.type(), operation);
+            if (instead != null) {
+                return (Prepared<E>) instead;
+            }
+        }
         if (sharing != null) {
             var count = steps == null ? 1 : steps.count + 1;
             if (count > MOST_SHARED || sharing.isClosed(key.key())) {
@@ -290,12 +294,6 @@ public final class TransactionBuilder implements Writing {
         }
         if (key.type() == Expiry.TYPE) {
             return (Prepared<E>) rules.live(open, (Expiry.Operation) operation);
-        }
-        if ((operation instanceof RecursiveResetMap.Operation.Reset
-                        || operation instanceof ScoredSet.Operation.Reset)
-                && isDeletedFaster(open)
-                && rules.types(open).equals(List.of(key.type()))) {
-            return (Prepared<E>) delete(open, Deletions.TYPE, Deletions.Operation.DELETE);
         }
         return key.type() == Deletions.TYPE
                 ? delete(open, key.type(), operation)
@@ -310,26 +308,18 @@ public final class TransactionBuilder implements Writing {
         return rules.update(keys.open(key.bucket(), key.key()), key.type(), operation);
     }
 
-    /// Whether a winning deletion should replace a reset. Without concurrent updates they mean the
-    /// same. Otherwise it replaces only a reset that would exhaust the memory.
-    private boolean isDeletedFaster(OpenKey key) {
-        return key.drafts == null
-                && key.newest.isSlowToReset(level())
-                && isUpgraded()
-                && (!keys.unopposed.isEmpty() && isOnlyWriter() || isTooLargeToReset(key));
-    }
-
-    private boolean isTooLargeToReset(OpenKey key) {
-        return view == null
-                && !base.strong().covers(key.location().bucket(), key.location().key())
-                && IntStream.range(0, key.newest.size())
-                        .anyMatch(i ->
-                                !surroundings.mayName().test(key.newest.state(i).namedByReset()));
+    private boolean resetsMuch(OpenKey key, DataType<?, ?, ?> type, Object operation) {
+        return (LargeResets.names(operation)
+                        || !key.isBegun
+                                && rules.isOver(key)
+                                && type != Expiry.TYPE
+                                && type != Deletions.TYPE)
+                && key.newest.isSlowToReset(level());
     }
 
     /// Deletes a key by a deletion that wins over concurrent updates. Later changes by the same
     /// request create new content.
-    private <S extends Crdt<S, O, E>, O, E> Prepared<E> delete(
+    <S extends Crdt<S, O, E>, O, E> Prepared<E> delete(
             OpenKey key, DataType<S, O, E> deletions, O operation) {
         if (!isUpgraded()) {
             return Prepared.refused(NOT_UPGRADED);
@@ -349,13 +339,18 @@ public final class TransactionBuilder implements Writing {
     /// Removes only expired content, and lives that are left over. It must not share its
     /// transaction.
     public void collect(List<Expired> expired) {
+        var rest = new ArrayList<>(expired);
         for (var each : expired) {
             var key = keys.open(each.location().bucket(), each.location().key());
-            if (each.field().isEmpty() && rules.isOver(key) && isDeletedFaster(key)) {
-                var _ = delete(key, Deletions.TYPE, Deletions.Operation.DELETE);
+            if (each.field().isEmpty()
+                    && rules.isOver(key)
+                    && key.drafts == null
+                    && key.newest.isSlowToReset(level())
+                    && new LargeResets(this, key).collectSome()) {
+                rest.removeIf(other -> other.location().equals(each.location()));
             }
         }
-        rules.collect(expired);
+        rules.collect(rest);
     }
 
     /// Removes the content of an expired key, in a transaction of the group.

@@ -25,6 +25,7 @@ public final class EffectSize {
             case RecursiveResetMap.Effect.Assign it -> it.assignments().size();
             case RecursiveResetMap.Effect.Remove it -> it.resets().size();
             case RecursiveResetMap.Effect.Clear it -> 1 + it.resets().size();
+            case RecursiveResetMap.Effect.ClearWithLives it -> 1 + it.resets().size();
             case ScoredSet.Effect.Add it -> it.members().size();
             case ScoredSet.Effect.AddIf it -> it.members().size();
             case ScoredSet.Effect.Remove it -> it.members().size();

@@ -86,7 +86,8 @@ class LargeMapResetTest {
     private Bytes encode(Operation reset, int level) {
         var out = new CausalWriter();
         var effect = ((Prepared.Effect<Effect>) map.prepare(reset, A, level)).effect();
-        assertThat(RecursiveResetMap.TYPE.effectLevel(effect)).isBetween(level == 2 ? 2 : 0, level);
+        assertThat(RecursiveResetMap.TYPE.effectLevel(effect))
+                .isBetween(level >= 2 ? level : 0, level);
         RecursiveResetMap.TYPE.writeEffect(effect, out);
         return out.toBytes();
     }
@@ -119,6 +120,22 @@ class LargeMapResetTest {
             assertThat(apply(unnamed, stamp)).as("round %d", round).isEqualTo(apply(named, stamp));
             clock = clock.with(stamp.dot());
             map = apply(unnamed, stamp).stabilize(clock);
+        }
+    }
+
+    @Test
+    void unnamedLivesAreDroppedAsNamedOnesAre() {
+        var random = new Random(3);
+        for (var round = 0; round < 50; round++) {
+            fill();
+            disturb(random);
+            var stamp = next(A);
+            var named = encode(new Operation.Reset(), 1);
+            var unnamed = encode(new Operation.ResetWithLives(), 5);
+            disturb(random);
+            assertThat(apply(unnamed, stamp)).as("round %d", round).isEqualTo(apply(named, stamp));
+            clock = clock.with(stamp.dot());
+            map = apply(unnamed, stamp);
         }
     }
 

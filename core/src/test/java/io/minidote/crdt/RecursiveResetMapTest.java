@@ -67,7 +67,7 @@ class RecursiveResetMapTest extends CrdtContract<RecursiveResetMap, Operation, E
                             ? reset(field)
                             : Optional.empty();
             case Operation.Assign _ -> throw new AssertionError("see FieldAssignmentsTest");
-            case Operation.Reset() -> reset(field);
+            case Operation.Reset _, Operation.ResetWithLives _ -> reset(field);
             case Operation.Delete(var fields) ->
                     field.equals(STRING) || field.equals(EXPIRY)
                             ? fields.contains(field.key()) ? reset(field) : Optional.empty()

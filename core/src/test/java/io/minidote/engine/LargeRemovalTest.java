@@ -76,14 +76,14 @@ class LargeRemovalTest {
 
     @Tag("slow")
     @Test
-    void aHugeResetBecomesNoWinningDeletionIfTheProcessHasRoom() {
+    void aHugeResetIsCarriedOutIfTheProcessHasRoom() {
         var asked = new ArrayList<Long>();
         cluster.layout = Layout.TINY.within(asked::add);
         cluster.memory.put("a", new MemoryLimit(100 << 20, 100 << 20));
         a.restart();
         cluster.settle();
         cluster.cut("a", "b");
-        for (var i = 0; i <= 250_000; i += 200) {
+        for (var i = 0; i <= 50_000; i += 200) {
             a.update(
                     IntStream.range(i, i + 200)
                             .mapToObj(field ->
@@ -96,6 +96,7 @@ class LargeRemovalTest {
         }
         a.update(new Change<>(HASH.map(), new RecursiveResetMap.Operation.Reset()));
         assertThat(a.view.read(HASH.object(Deletions.TYPE))).isEqualTo(Deletions.TYPE.empty());
-        assertThat(asked).isNotEmpty().allMatch(bytes -> bytes > 100 << 20);
+        assertThat(a.view.read(HASH.map()).exists()).isFalse();
+        assertThat(asked).isNotEmpty().allMatch(bytes -> bytes > 10 << 20);
     }
 }

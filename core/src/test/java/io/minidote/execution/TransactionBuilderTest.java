@@ -156,48 +156,6 @@ class TransactionBuilderTest {
         compare(seed);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {1_999, 2_000})
-    void onlyAResetThatNamesTooManyFieldsBecomesAWinningDeletion(int mostNamed) {
-        var key = new Key<>(BUCKET, Bytes.of("hash"), RecursiveResetMap.TYPE);
-        var time = new HybridTime(1);
-        var hash = RecursiveResetMap.EMPTY;
-        for (var i = 0; i < 2_000; i++) {
-            var change =
-                    new Field<>(Bytes.of(i + "f".repeat(600)), StringValue.TYPE)
-                            .change(new StringValue.Operation.Increment(1));
-            var prepared =
-                    (Prepared.Effect<RecursiveResetMap.Effect>)
-                            hash.prepare(new RecursiveResetMap.Operation.Update(change), SELF);
-            hash = hash.apply(prepared.effect(), new Stamp(next(), next(), clock, time));
-            clock = VectorClock.upTo(next());
-        }
-        var objects = Objects.NONE.builder();
-        objects.put(key, hash);
-        var view =
-                new View(
-                        clock,
-                        VectorClock.EMPTY,
-                        time,
-                        objects.build(),
-                        Membership.NONE.founded(1, SELF).joined(new ReplicaId("peer", 2), SELF),
-                        RememberedReplies.NONE);
-        var builder =
-                new TransactionBuilder(
-                        new WorkingState(view, DedupWindow.USUAL, Release.ASSUMED),
-                        new Surroundings(
-                                _ -> false, null, () -> false, named -> named <= mostNamed),
-                        null,
-                        new Stamp(next(), next(), clock, time),
-                        time,
-                        time);
-        var _ = builder.update(key, new RecursiveResetMap.Operation.Reset());
-        var _ = builder.end();
-        assertThat(builder.effects())
-                .extracting(effect -> effect.key().type().name())
-                .containsExactly(mostNamed < 2_000 ? "deletions" : "map_rr");
-    }
-
     private static List<Object> content(WorkingState state) {
         var objects = state.objects();
         var content = new ArrayList<Object>();

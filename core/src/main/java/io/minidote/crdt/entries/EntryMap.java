@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -331,7 +332,29 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         return Math.min(bound().named(), living().size());
     }
 
-    /// Passes these entries to `action`, perhaps without the traces.
+    /// The keys of up to `most` neighbouring entries that meet a condition.
+    ///
+    /// @param seed chooses the start, so that repeated removals don't pass all their traces
+    public List<K> some(int most, int seed, BiPredicate<K, V> condition) {
+        var found = new ArrayList<K>();
+        BiConsumer<K, V> add =
+                (key, value) -> {
+                    if (condition.test(key, value)) {
+                        found.add(key);
+                    }
+                };
+        var entries = living();
+        var at =
+                entries.at(
+                        (int) (Integer.toUnsignedLong(seed * 0x9E3779B9) * entries.size() >>> 32));
+        for (var left = entries.size(); left > 0 && found.size() < most; left--, at.next()) {
+            at = at.hasEntry() ? at : entries.at(0);
+            decode(at, add);
+        }
+        return found;
+    }
+
+    /// Passes the entries that a reset must name to `action`, perhaps without the traces.
     public void forEachNamed(BiConsumer<K, V> action) {
         if (isSparse()) {
             forEachLiving(named(action));

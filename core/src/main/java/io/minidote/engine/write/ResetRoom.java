@@ -5,8 +5,8 @@ import io.minidote.store.Layout;
 /// The memory for a reset that names elements, such as incremented or expiring fields.
 final class ResetRoom {
 
-    /// The smallest node has room for this many, so they need no measurement.
-    private static final long ALWAYS = 250_000;
+    /// Even a full node has room for this many, so they need no measurement.
+    private static final long ALWAYS = 50_000;
 
     /// The heap for each element while the reset runs.
     private static final long ELEMENT = 512;

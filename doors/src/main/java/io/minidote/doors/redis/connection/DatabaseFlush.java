@@ -64,13 +64,20 @@ final class DatabaseFlush {
     ///
     /// @param keys the number of keys that it has deleted
     /// @param stay the number of objects that have no reset
-    private record Taken(int keys, int stay) {}
+    /// @param large the objects whose reset lacks memory
+    private record Taken(int keys, int stay, List<Large> large) {}
+
+    /// An object that is emptied in portions.
+    ///
+    /// @param portions their maximum, because other clients may keep adding elements
+    private record Large(Key<?, ?, ?> object, long portions) {}
 
     private final PatientClient client;
     private final Executor thread;
     private final Duration patience;
     private final List<Bytes> buckets;
     private final Deque<Pass> passes = new ArrayDeque<>();
+    private final Deque<Large> large = new ArrayDeque<>();
     private final Deletion deleting;
     private final Invalidations invalidations;
     private Consumer<Response> answer;
@@ -147,6 +154,11 @@ final class DatabaseFlush {
     }
 
     private void next() {
+        if (!large.isEmpty()) {
+            var first = large.remove();
+            ask(writing -> takeSome(writing, first.object(), first.portions()), this::next);
+            return;
+        }
         var part = part();
         if (!part.isEmpty()) {
             ask(part, this::next);
@@ -161,7 +173,7 @@ final class DatabaseFlush {
 
     private Intent.Outcome dropIndexes(Writing writing) {
         Databases.dropIndexes(writing, buckets);
-        return new Intent.Outcome.Done(new Taken(0, 0));
+        return new Intent.Outcome.Done(new Taken(0, 0, List.of()));
     }
 
     private void finish() {
@@ -237,6 +249,7 @@ final class DatabaseFlush {
         if (response instanceof Response.Updated(var clock, Taken taken)) {
             session = session.join(clock);
             left += taken.stay();
+            large.addAll(taken.large());
             deleted += taken.keys();
             then.run();
         } else if (deleted > 0
@@ -258,13 +271,14 @@ final class DatabaseFlush {
         var bucket = from.bucket();
         var gone = 0;
         var stays = 0;
+        var postponed = new ArrayList<Large>();
         for (var key : keys) {
             var wins = deleting.wins(writing, bucket, key);
             var hasGone = false;
             for (var type : writing.types(bucket, key)) {
                 var goes =
                         wins && type.reset().isPresent()
-                                || reset(writing, new Key<>(bucket, key, type));
+                                || reset(writing, new Key<>(bucket, key, type), postponed);
                 stays += goes ? 0 : 1;
                 hasGone |= goes;
             }
@@ -273,15 +287,30 @@ final class DatabaseFlush {
                 writing.update(new Key<>(bucket, key, Deletions.TYPE), Deletions.Operation.DELETE);
             }
         }
-        return new Intent.Outcome.Done(new Taken(gone, stays));
+        return new Intent.Outcome.Done(new Taken(gone, stays, postponed));
     }
 
     private static <S extends Crdt<S, O, E>, O, E> boolean reset(
-            Writing writing, Key<S, O, E> key) {
-        return key.type()
-                .reset()
-                .map(reset -> writing.update(key, reset))
-                .filter(prepared -> !(prepared instanceof Prepared.Refused<E>))
-                .isPresent();
+            Writing writing, Key<S, O, E> key, List<Large> postponed) {
+        var reset = key.type().reset();
+        if (reset.isEmpty() || !(writing.update(key, reset.get()) instanceof Prepared.Refused<E>)) {
+            return reset.isPresent();
+        }
+        var state = writing.read(key);
+        return state.namedByReset() > 0
+                && postponed.add(new Large(key, state.weight() / Crdt.SOME));
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Intent.Outcome takeSome(
+            Writing writing, Key<S, O, E> key, long portions) {
+        var removal = writing.read(key).removalOfSome(Crdt.SOME);
+        var continues =
+                portions > 0
+                        && removal.isPresent()
+                        && writing.update(key, removal.get()) instanceof Prepared.Effect<E>;
+        return new Intent.Outcome.Done(
+                continues
+                        ? new Taken(0, 0, List.of(new Large(key, portions - 1)))
+                        : new Taken(0, removal.isPresent() ? 1 : 0, List.of()));
     }
 }

@@ -43,7 +43,7 @@ public final class HashKeys
                             : "h" + expiryEvent(life);
             case Effect.Update _, Effect.Assign _ -> "hset";
             case Effect.Remove _ -> "hdel";
-            case Effect.Clear _ -> unnamed(type(), effect);
+            case Effect.Clear _, Effect.ClearWithLives _ -> unnamed(type(), effect);
         };
     }
 
@@ -126,7 +126,7 @@ public final class HashKeys
             case Effect.Update(var inner) -> changes.name(inner.field().key());
             case Effect.Assign(var all) -> all.forEach(each -> changes.name(each.field().key()));
             case Effect.Remove(var all) -> all.forEach(each -> changes.name(each.field().key()));
-            case Effect.Clear _ -> changes.addWhole();
+            case Effect.Clear _, Effect.ClearWithLives _ -> changes.addWhole();
         }
     }
 

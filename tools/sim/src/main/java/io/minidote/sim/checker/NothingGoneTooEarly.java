@@ -189,6 +189,7 @@ final class NothingGoneTooEarly extends Checker {
             case RecursiveResetMap.Effect.Assign(var all) -> all;
             case RecursiveResetMap.Effect.Remove(var resets) -> resets;
             case RecursiveResetMap.Effect.Clear(var resets) -> resets;
+            case RecursiveResetMap.Effect.ClearWithLives(var resets) -> resets;
         };
     }
 

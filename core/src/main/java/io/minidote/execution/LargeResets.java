@@ -1,0 +1,129 @@
+package io.minidote.execution;
+
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.Deletions;
+import io.minidote.crdt.Prepared;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.RecursiveResetMap.Operation.ResetWithLives;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.replica.RefusalCode;
+import io.minidote.state.Slot;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/// The rules for a key that is [slow to reset][Slot#isSlowToReset], because the effect would name
+/// its incremented or expiring elements.
+///
+/// Without memory for the names, times to live are dropped unnamed. Increments can't be: only the
+/// issuer knows the totals that it has seen. Such a reset is refused, because other clients would
+/// see a removal in portions. They don't see that of an expired key.
+record LargeResets(TransactionBuilder request, OpenKey key) {
+
+    /// An expired object is removed in portions while its reset would name more elements.
+    private static final int MOST_AT_ONCE = 16 * Crdt.SOME;
+
+    private static final String NO_ROOM =
+            RefusalCode.TOOLARGE.mark(
+                    "not enough memory to remove this many incremented or expiring elements at"
+                            + " once; remove them in portions, or use MINIDOTE.DEL, which also"
+                            + " discards concurrent updates");
+
+    /// Whether the effect of an operation may name elements that the operation does not.
+    static boolean names(Object operation) {
+        return operation instanceof RecursiveResetMap.Operation.Reset
+                || operation instanceof ScoredSet.Operation.Reset
+                || operation instanceof ScoredSet.Operation.Retain;
+    }
+
+    /// The number of times to live that a reset of a key's map need not name.
+    static int unnamedLives(OpenKey key, int level) {
+        var lives = key.seen.get(RecursiveResetMap.TYPE).lives();
+        return level >= ResetWithLives.LEVEL && lives > Crdt.SOME ? lives : 0;
+    }
+
+    /// Refuses an operation, or carries out another in its place.
+    ///
+    /// @return null if the operation is to be prepared as it is
+    @Nullable Prepared<?> replace(DataType<?, ?, ?> type, Object operation) {
+        if (request.rules.isOver(key) && !key.isBegun) {
+            return names(operation) ? null : beforeNewContent();
+        }
+        var isWhole =
+                !(operation instanceof ScoredSet.Operation.Retain)
+                        && request.rules.types(key).equals(List.of(type));
+        if (isWhole && key.drafts == null && isUnopposed()) {
+            return delete();
+        }
+        if (fits(key.seen.get(type).namedByReset())) {
+            return null;
+        }
+        if (type == RecursiveResetMap.TYPE
+                && unnamedLives(key, request.level()) > 0
+                && fits(namedBesideLives())) {
+            return request.rules.update(key, RecursiveResetMap.TYPE, new ResetWithLives());
+        }
+        return isWhole && mayWin() ? delete() : Prepared.refused(NO_ROOM);
+    }
+
+    /// An update of an expired key resets its old content first.
+    private @Nullable Prepared<?> beforeNewContent() {
+        if (fits(namedBesideLives() + key.seen.get(ScoredSet.TYPE).namedByReset())) {
+            return null;
+        }
+        if (!mayWin()) {
+            return Prepared.refused(NO_ROOM);
+        }
+        var _ = delete();
+        return null;
+    }
+
+    /// Begins the removal of an expired key, and returns whether the rest has to wait.
+    boolean collectSome() {
+        if (isUnopposed()) {
+            var _ = delete();
+            return false;
+        }
+        return !isStrong() && (removeSome(RecursiveResetMap.TYPE) || removeSome(ScoredSet.TYPE));
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> boolean removeSome(DataType<S, O, E> type) {
+        var state = key.view(type);
+        var removal =
+                state.namedByReset() > MOST_AT_ONCE
+                        ? state.removalOfSome(Crdt.SOME).orElse(null)
+                        : null;
+        if (removal == null) {
+            return false;
+        }
+        key.staysExpired = true;
+        return request.keys.change(key, type, removal) instanceof Prepared.Effect<E>;
+    }
+
+    private long namedBesideLives() {
+        return key.seen.get(RecursiveResetMap.TYPE).namedByReset()
+                - unnamedLives(key, request.level());
+    }
+
+    /// A load replaces its keys, and can't continue behind a refusal.
+    private boolean mayWin() {
+        return isUnopposed() || request.isLoad() && request.isUpgraded();
+    }
+
+    private boolean fits(long named) {
+        return isStrong() || request.surroundings.mayName().test(named);
+    }
+
+    private boolean isStrong() {
+        return request.base.strong().covers(key.location.bucket(), key.location.key());
+    }
+
+    /// Without concurrent updates, a winning deletion means the same as a reset, and is faster.
+    private boolean isUnopposed() {
+        return !request.keys.unopposed.isEmpty() && request.isUpgraded() && request.isOnlyWriter();
+    }
+
+    private Prepared<?> delete() {
+        return request.delete(key, Deletions.TYPE, Deletions.Operation.DELETE);
+    }
+}

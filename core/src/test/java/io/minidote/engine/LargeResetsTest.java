@@ -1,0 +1,128 @@
+package io.minidote.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.StringValue;
+import io.minidote.engine.Cluster.Machine;
+import io.minidote.replica.Change;
+import io.minidote.replica.Response;
+import io.minidote.state.Digest;
+import io.minidote.store.Layout;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Removals of keys whose reset has no memory to name their elements, beside concurrent updates.
+@Tag("slow")
+class LargeResetsTest {
+
+    private static final int ELEMENTS = 52_000;
+    private static final Bytes NAME = Bytes.of("large");
+    private static final Key<
+                    RecursiveResetMap, RecursiveResetMap.Operation, RecursiveResetMap.Effect>
+            HASH = new Key<>(NAME, NAME, RecursiveResetMap.TYPE);
+    private static final Key<ScoredSet, ScoredSet.Operation, ScoredSet.Effect> SCORES =
+            new Key<>(NAME, NAME, ScoredSet.TYPE);
+
+    private final Cluster cluster = Cluster.running("a", "b");
+    private final Machine a = cluster.machine("a");
+    private final Machine b = cluster.machine("b");
+
+    LargeResetsTest() {
+        cluster.layout = Layout.TINY.within(_ -> false);
+        a.restart();
+        b.restart();
+        cluster.settle();
+    }
+
+    private void fill(IntFunction<Change<?, ?, ?>> element) {
+        for (var from = 0; from < ELEMENTS; from += 4_000) {
+            assertThat(
+                            a.update(
+                                    IntStream.range(from, from + 4_000)
+                                            .mapToObj(element)
+                                            .toArray(Change<?, ?, ?>[]::new)))
+                    .isInstanceOf(Response.Updated.class);
+        }
+        cluster.settle();
+    }
+
+    private static Change<?, ?, ?> string(int field, StringValue.Operation operation) {
+        return new Change<>(
+                HASH,
+                new RecursiveResetMap.Operation.Update(
+                        new Field<>(Bytes.of(field), StringValue.TYPE).change(operation)));
+    }
+
+    private static Change<?, ?, ?> life(int field) {
+        return new Change<>(
+                HASH,
+                new RecursiveResetMap.Operation.Update(
+                        new Field<>(Bytes.of(field), Expiry.TYPE)
+                                .change(new Expiry.Operation.ExpireAt(Expiry.LATEST))));
+    }
+
+    private static Change<?, ?, ?> increase(int member) {
+        return new Change<>(SCORES, new ScoredSet.Operation.Increase(Bytes.of(member), 1));
+    }
+
+    private void heal() {
+        cluster.heal("a", "b");
+        cluster.settle();
+        assertThat(Digest.of(b.view, a.view.clock())).isEqualTo(Digest.of(a.view, a.view.clock()));
+    }
+
+    @Test
+    void concurrentWritesSurviveTheDeletionOfExpiringFields() {
+        var assign = new StringValue.Operation.Assign(Bytes.of(10));
+        fill(i -> string(i, assign));
+        fill(LargeResetsTest::life);
+        a.update(string(1, new StringValue.Operation.Increment(5)));
+        cluster.settle();
+        cluster.cut("a", "b");
+        b.update(
+                string(1, new StringValue.Operation.Increment(2)),
+                string(2, assign),
+                life(2),
+                life(3));
+
+        assertThat(a.update(new Change<>(HASH, new RecursiveResetMap.Operation.Reset())))
+                .isInstanceOf(Response.Updated.class);
+        assertThat(a.log.getLast().bytes().length()).isLessThan(200);
+        assertThat(a.view.read(HASH).weight()).isLessThan(2_000);
+        heal();
+        assertThat(a.view.read(HASH).value().values())
+                .containsExactlyInAnyOrder(Bytes.of(2), Bytes.of(10), Expiry.LATEST);
+    }
+
+    @Test
+    void incrementedMembersAreNotDeletedAtOnceButExpireInPortions() {
+        fill(LargeResetsTest::increase);
+        assertThat(a.update(new Change<>(SCORES, new ScoredSet.Operation.Reset())).toString())
+                .contains("in portions", "MINIDOTE.DEL");
+
+        a.update(
+                new Change<>(
+                        new Key<>(NAME, NAME, Expiry.TYPE),
+                        new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + 50)));
+        var frames = a.log.size();
+        for (var i = 0; i < 200 && a.log.size() < frames + 5; i++) {
+            cluster.pass(100);
+            assertThat(a.view.read(SCORES).size()).isZero();
+        }
+        assertThat(a.view.objects().get(SCORES).size()).isBetween(1, ELEMENTS - 1);
+        cluster.cut("a", "b");
+        assertThat(b.update(increase(-1))).isInstanceOf(Response.Updated.class);
+        cluster.settle();
+        assertThat(a.view.objects().get(SCORES).size()).isZero();
+        heal();
+        assertThat(a.view.read(SCORES).value()).containsOnlyKeys(Bytes.of(-1));
+    }
+}
