@@ -2,11 +2,11 @@ package io.minidote.cli.size;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.ScoredSet;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -103,7 +103,7 @@ class SizeMatrixTest {
     @DisabledIfSystemProperty(named = CELLS, matches = ".+")
     void largestMembersMoveToOtherShards() throws Exception {
         run(
-                new Shape(AddWinsSet.TYPE, Shape.Keys.HUGE, Shape.LARGEST, false),
+                new Shape(ScoredSet.TYPE, Shape.Keys.HUGE, Shape.LARGEST, false),
                 List.of(new Cell(Cell.Operation.RESHARDING, Cell.Victim.NONE)),
                 SmallNode.Size.FULL);
     }

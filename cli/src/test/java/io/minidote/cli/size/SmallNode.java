@@ -56,6 +56,7 @@ final class SmallNode {
 
     final NodePlace place;
     private final List<String> settings = new ArrayList<>();
+    private final String options;
     private volatile NodeProcess process;
     private long peak;
 
@@ -63,6 +64,11 @@ final class SmallNode {
         settings.add("--memory-total=" + MEBIBYTES + "MiB");
         settings.add("--test-faults=true");
         settings.addAll(size.settings);
+        // The optimising compiler takes memory, so the full size must have it.
+        options =
+                "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=%dm%s"
+                        .formatted(
+                                MEBIBYTES, size == Size.REDUCED ? " -XX:TieredStopAtLevel=1" : "");
         var ports = FreePorts.find(2);
         place = LocalCluster.place(folder, name, ports.get(0), ports.get(1));
     }
@@ -70,8 +76,7 @@ final class SmallNode {
     /// @param more settings, which later starts keep
     SmallNode start(String... more) throws IOException {
         settings.addAll(List.of(more));
-        var options =
-                "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=%dm -XX:TieredStopAtLevel=1".formatted(MEBIBYTES);
+
         process = NodeProcess.start(place, new Surroundings(List.of("env", options)), 1, settings);
         return this;
     }
