@@ -8,6 +8,7 @@ import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.crdt.pieces.Piece;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Fact;
@@ -59,6 +60,9 @@ public final class RestoreCommands {
     private static final Answer KEPT = new Answer.Status("KEPT");
     private static final Answer INCOMPLETE = new Answer.Status("INCOMPLETE");
 
+    /// A portion is copied into its pieces, into its object, and into the transaction.
+    private static final int COPIES = 3;
+
     private RestoreCommands() {}
 
     private static Answer clear(Writing writing, Request request) {
@@ -82,6 +86,7 @@ public final class RestoreCommands {
         if (due < 0) {
             return Errors.NOT_AN_INTEGER;
         }
+        FreeHeap.require(COPIES * request.from(4).stream().mapToLong(Bytes::length).sum());
         return Portion.read(joined(request.from(4)))
                 .map(portion -> restore(writing, request.word(1), request.word(2), due, portion))
                 .orElseGet(() ->

@@ -188,4 +188,10 @@ public final class Request {
     public RandomGenerator chance() {
         return new SplittableRandom(chance);
     }
+
+    /// Empties the words from an index on, so that a large value is not held beside its decoded
+    /// form.
+    public void release(int from) {
+        Arrays.fill(words, from, words.length, Bytes.EMPTY);
+    }
 }

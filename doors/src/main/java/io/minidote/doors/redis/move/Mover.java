@@ -5,6 +5,7 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.MalformedBytes;
 import io.minidote.clock.ReplicaId;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.backup.RestoreCommands;
 import io.minidote.doors.redis.client.DoorContext;
@@ -68,7 +69,7 @@ final class Mover {
                 case "STATE" -> state(request.size() > 2 ? number(request, 2) : 0);
                 case "STEP" -> step(request);
                 case "SHARED" -> shared(number(request, 2));
-                case "PUT" -> put(request, Cargo.readAll(RestoreCommands.joined(request.from(3))));
+                case "PUT" -> put(request, cargo(request, 3));
                 case "DELETE" ->
                         put(
                                 request,
@@ -82,6 +83,9 @@ final class Mover {
             };
         } catch (Failed failed) {
             return failed.answer;
+        } catch (HeapFull _) {
+            drop(); // a feed lacks the cargo that had no room
+            return Errors.HEAP_FULL;
         } catch (MalformedBytes
                 | IndexOutOfBoundsException
                 | IllegalArgumentException
@@ -93,6 +97,13 @@ final class Mover {
             drop();
             return Answer.error("the move has failed at this node: " + failed);
         }
+    }
+
+    private static List<Cargo> cargo(Request request, int from) {
+        var data = RestoreCommands.joined(request.from(from));
+        request.release(from);
+        FreeHeap.require(data.length());
+        return Cargo.readAll(data);
     }
 
     private static long number(Request request, int index) {
@@ -252,9 +263,6 @@ final class Mover {
         var ticket = number(request, 7) > 0 ? own.complete() : 0;
         try {
             return describe(own, own.next(acknowledged, again), ticket, ended);
-        } catch (HeapFull _) {
-            drop(); // it lacks the cargo that had no room
-            return Errors.HEAP_FULL;
         } catch (IOException failed) {
             if (own.lost().isEmpty()) {
                 drop();
@@ -316,10 +324,7 @@ final class Mover {
     private synchronized Answer apply(Request request) throws InterruptedException {
         var again =
                 new Landing(replica, request, request.word(2).text(), request.word(3))
-                        .apply(
-                                request.word(4).text(),
-                                number(request, 5),
-                                Cargo.readAll(RestoreCommands.joined(request.from(6))));
+                        .apply(request.word(4).text(), number(request, 5), cargo(request, 6));
         var out = new ByteWriter();
         Landing.write(again, out);
         return new Answer.Bulk(out.toBytes());
