@@ -6,6 +6,7 @@ import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.state.KeyPrefix;
+import io.minidote.store.Layout;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,6 +29,10 @@ class DeletingTest {
     @BeforeEach
     void open() throws IOException {
         replicas = Replicas.running("a", "b");
+        connect();
+    }
+
+    private void connect() throws IOException {
         doorOfA = open("a", "0/sess:*,3/*");
         doorOfB = open("b", "");
         a = new RespClient(doorOfA.address());
@@ -190,5 +195,27 @@ class DeletingTest {
         answers(a, "EXEC", "[:1, :1, :2, [\"4\", \"5\"]]");
         replicas.heal();
         answers(b, "LRANGE sess:7 0 -1", "[\"4\", \"5\"]");
+    }
+
+    @Test
+    void aFlushRemovesInPortionsAKeyThatDelHasNoMemoryFor() throws IOException {
+        close();
+        replicas = Replicas.running(Layout.TABLES.within(bytes -> bytes < 10 << 20), "a", "b");
+        connect();
+        for (var from = 0; from < 52_000; from += 2_000) {
+            a.ask(
+                    "EVAL",
+                    "for i = 1, 2000 do redis.call('HINCRBY', 'h', ARGV[1] + i, 1) end",
+                    "0",
+                    "" + from);
+        }
+        replicas.cut();
+        answers(b, "HINCRBY h 7 5", ":6");
+        assertThat(a.ask("DEL", "h")).contains("in portions", "TOOLARGE");
+        answers(a, "HLEN h", ":52000");
+        answers(a, "FLUSHDB", "+OK");
+        answers(a, "DBSIZE", ":0");
+        replicas.heal();
+        answers(a, "HGET h 7", "\"5\"");
     }
 }
