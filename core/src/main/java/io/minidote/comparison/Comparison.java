@@ -34,6 +34,9 @@ public final class Comparison {
         /// The members that are reachable, this one included.
         SortedSet<ReplicaId> reachable();
 
+        /// Whether this replica sends or fetches a state.
+        boolean isTransferring();
+
         /// One more than the last result.
         long nextRound();
 
@@ -57,7 +60,8 @@ public final class Comparison {
     private final Duration retryAfter;
     private final Duration pause;
 
-    /// Behind its pause a slice waits for this number of changes, but at most for this time.
+    /// Behind its pause a slice waits for this number of changes and for the end of transfers, but
+    /// at most for this time.
     private final long changesForSlice;
 
     private final Duration rest;
@@ -77,7 +81,7 @@ public final class Comparison {
     /// The time at which the open request is repeated, or the next round begins.
     private Instant due = Instant.MIN;
 
-    /// The number of published events that ends the rest before the next slice.
+    /// The number of published events that ends the rest before the next slice; 0 without a rest.
     private long awaitedEvents;
 
     private int requests;
@@ -134,7 +138,9 @@ public final class Comparison {
         if (now.isBefore(due) || isComplete() || failure.isPresent()) {
             return;
         }
-        if (host.published().clock().total() < awaitedEvents && now.isBefore(due.plus(rest))) {
+        if (awaitedEvents > 0
+                && (host.isTransferring() || host.published().clock().total() < awaitedEvents)
+                && now.isBefore(due.plus(rest))) {
             return;
         }
         awaitedEvents = 0;
@@ -225,7 +231,7 @@ public final class Comparison {
         failures = 0;
         due = differences.named.isEmpty() ? now.plus(pause) : now;
         awaitedEvents =
-                differences.named.isEmpty()
+                changesForSlice > 0 && differences.named.isEmpty()
                         ? host.published().clock().total() + changesForSlice
                         : 0;
     }

@@ -311,6 +311,11 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
     }
 
     @Override
+    public boolean isTransferring() {
+        return context.donor.isBusy() || context.stateFetcher.isBusy();
+    }
+
+    @Override
     public long nextRound() {
         return ++round;
     }

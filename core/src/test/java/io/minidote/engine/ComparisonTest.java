@@ -161,6 +161,18 @@ class ComparisonTest extends TransferScenario {
             cluster.pass(250);
         }
         assertThat(jobs(b)).hasSizeBetween(8, 13);
+
+        b.wanted.clear();
+        a.holdFiles = true;
+        var asks =
+                new Envelope(
+                        c.id, a.view.membership().cluster(), new PeerMessage.AskForState(0, 0));
+        a.step(new Input.Received(asks));
+        for (var i = 0; i < 20; i++) {
+            a.update(add("during a transfer " + i));
+            cluster.pass(250);
+        }
+        assertThat(jobs(b)).isEmpty();
     }
 
     private static List<HashJob> jobs(Machine machine) {
