@@ -171,7 +171,7 @@ public final class ByteTree implements Weighed {
     }
 
     /// The replacement of a range of entries. Its methods return a node or a row of nodes.
-    private static final class Splice {
+    static final class Splice {
 
         private final int longestLeaf;
         private final byte[] nothing;
@@ -212,10 +212,13 @@ public final class ByteTree implements Weighed {
         }
 
         private Object inLeaf(byte[] leaf, int from, int to, byte[] by) {
-            var replaced = TreeLeaf.length(leaf, from, to);
-            removed += replaced;
-            var length = (long) leaf.length - replaced + by.length - TreeLeaf.HEADER;
-            return length <= longestLeaf || to - from == TreeLeaf.size(leaf)
+            removed += TreeLeaf.length(leaf, from, to);
+            return inLeaf(leaf, from, to, by, longestLeaf);
+        }
+
+        static Object inLeaf(byte[] leaf, int from, int to, byte[] by, int longest) {
+            var kept = (long) leaf.length - TreeLeaf.length(leaf, from, to);
+            return kept + by.length - TreeLeaf.HEADER <= longest || to - from == TreeLeaf.size(leaf)
                     ? TreeLeaf.splice(leaf, from, to, by)
                     : divide(leaf, from, to, by);
         }

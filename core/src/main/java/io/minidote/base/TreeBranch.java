@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 /// same depth, and no child is empty.
 final class TreeBranch {
 
-    private static final int MOST_CHILDREN = 32;
+    /// A set of children fits into the bits of an `int`.
+    private static final int MOST_CHILDREN = Integer.SIZE;
 
     final Object[] children;
 
@@ -59,6 +60,11 @@ final class TreeBranch {
         return child == 0 ? 0 : ends[child - 1];
     }
 
+    /// The order of a child's first entry.
+    long order(int child) {
+        return orders[child];
+    }
+
     /// The child with the entry of a rank; the last child for the rank behind all.
     int childAt(int rank) {
         var child = 0;
@@ -68,12 +74,18 @@ final class TreeBranch {
         return child;
     }
 
+    /// The last child from `from` on that begins before an order; else `from`.
+    int childBefore(long order, int from) {
+        var next = from + 1;
+        while (next < orders.length && orders[next] < order) {
+            next++;
+        }
+        return next - 1;
+    }
+
     /// The child that has an entry, or would get it.
     int childFor(long order, Bytes name) {
-        var low = 1;
-        while (low < orders.length && orders[low] < order) {
-            low++;
-        }
+        var low = childBefore(order, 0) + 1;
         var high = low;
         while (high < orders.length && orders[high] == order) {
             high++;
@@ -95,30 +107,59 @@ final class TreeBranch {
 
     /// Replaces a child by a node or a row of nodes, and returns a node or a row.
     Object replace(int index, Object changed) {
-        var child = changed instanceof Row row && row.length == 1 ? row.nodes[0] : changed;
-        if (!(child instanceof Row) && !loses(index, child)) {
-            return with(index, child);
+        var others = children.clone();
+        others[index] = changed;
+        return replaceAll(1 << index, others);
+    }
+
+    /// The same for several children.
+    ///
+    /// @param changed a bit for each of them
+    /// @param others a copy of [#children] with the replacements; the result may keep it
+    Object replaceAll(int changed, Object[] others) {
+        for (var left = changed; left != 0; left &= left - 1) {
+            var index = Integer.numberOfTrailingZeros(left);
+            if (others[index] instanceof Row row && row.length == 1) {
+                others[index] = row.nodes[0];
+            }
+            if (others[index] instanceof Row || loses(index, others[index])) {
+                return regroup(changed, others);
+            }
         }
+        return with(changed, others);
+    }
+
+    private Object regroup(int changed, Object[] others) {
         var row = new Row(children.length + 2);
-        row.add(this, 0, index);
-        row.add(child);
-        row.add(this, index + 1, children.length);
+        var done = 0;
+        for (var left = changed; left != 0; left &= left - 1) {
+            var index = Integer.numberOfTrailingZeros(left);
+            row.add(this, done, index);
+            row.add(others[index]);
+            done = index + 1;
+        }
+        row.add(this, done, children.length);
         return row.parents();
     }
 
     /// Arrays that stay the same are shared.
-    private TreeBranch with(int index, Object child) {
-        var others = children.clone();
-        others[index] = child;
+    private TreeBranch with(int changed, Object[] others) {
         var otherOrders = orders;
-        if (firstOrder(child) != orders[index]) {
-            otherOrders = orders.clone();
-            otherOrders[index] = firstOrder(child);
-        }
-        var more = size(child) - (ends[index] - before(index));
-        var otherEnds = more == 0 ? ends : ends.clone();
-        for (var i = index; more != 0 && i < ends.length; i++) {
-            otherEnds[i] += more;
+        var otherEnds = ends;
+        for (var left = changed; left != 0; left &= left - 1) {
+            var index = Integer.numberOfTrailingZeros(left);
+            var order = firstOrder(others[index]);
+            if (order != orders[index]) {
+                otherOrders = otherOrders == orders ? orders.clone() : otherOrders;
+                otherOrders[index] = order;
+            }
+            var more = size(others[index]) - (ends[index] - before(index));
+            if (more != 0) {
+                otherEnds = otherEnds == ends ? ends.clone() : otherEnds;
+                for (var i = index; i < ends.length; i++) {
+                    otherEnds[i] += more;
+                }
+            }
         }
         return new TreeBranch(others, otherOrders, otherEnds);
     }

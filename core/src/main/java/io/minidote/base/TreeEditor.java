@@ -202,49 +202,71 @@ public final class TreeEditor {
         /// Makes the changes up to `end`, and returns a node or a row of nodes.
         Object into(Object node, int end) {
             if (!(node instanceof TreeBranch branch)) {
-                return intoLeaf((byte[]) node, end);
+                return next + 1 == end ? intoLeaf((byte[]) node) : intoLeaf((byte[]) node, end);
             }
-            var count = branch.children.length;
-            if (next + 1 == end) {
-                return intoOneChild(branch);
+            var others = branch.children.clone();
+            var changed = 0;
+            for (var child = 0; next < end; child++) {
+                child = childForNext(branch, child);
+                var upTo = child + 1 == others.length ? end : before(branch, child + 1, end);
+                others[child] = into(branch.children[child], upTo);
+                changed |= 1 << child;
             }
-            var row = new Row(count + 2);
-            var done = 0;
-            while (next < end) {
-                var child = childForNext(branch);
-                row.add(branch, done, child);
-                done = child + 1;
-                var upTo =
-                        done == count || next + 1 == end ? end : before(branch.children[done], end);
-                row.add(into(branch.children[child], upTo));
-            }
-            row.add(branch, done, count);
-            return row.parents();
+            return branch.replaceAll(changed, others);
         }
 
-        private int childForNext(TreeBranch branch) {
-            var change = new TreeEntry(changes.leaf(next), changes.index(next));
-            return branch.childFor(change.order(), change.name());
+        private int childForNext(TreeBranch branch, int from) {
+            var order = order(next);
+            var child = branch.childBefore(order, from);
+            return child + 1 < branch.children.length && branch.order(child + 1) == order
+                    ? branch.childFor(
+                            order, new TreeEntry(changes.leaf(next), changes.index(next)).name())
+                    : child;
         }
 
-        /// In a large tree most branches get a single change. They share their other arrays.
-        private Object intoOneChild(TreeBranch branch) {
-            var index = childForNext(branch);
-            return branch.replace(index, into(branch.children[index], next + 1));
-        }
-
-        /// The end of the changes that come before a node.
-        private int before(Object node, int end) {
-            var leaf = TreeBranch.firstLeaf(node);
+        /// The end of the changes that come before a child. It is loaded only for equal orders.
+        private int before(TreeBranch branch, int child, int end) {
             var change = next + 1;
-            while (change < end && compare(leaf, 0, change) > 0) {
+            while (change < end && order(change) < branch.order(child)) {
                 change++;
+            }
+            if (change < end && order(change) == branch.order(child)) {
+                var leaf = TreeBranch.firstLeaf(branch.children[child]);
+                while (change < end && compare(leaf, 0, change) > 0) {
+                    change++;
+                }
             }
             return change;
         }
 
+        private long order(int change) {
+            return TreeLeaf.order(changes.leaf(change), changes.index(change));
+        }
+
         private int compare(byte[] leaf, int index, int change) {
             return TreeLeaf.compare(leaf, index, changes.leaf(change), changes.index(change));
+        }
+
+        /// Makes one change, as most leaves of a large tree get. A full leaf is divided near its
+        /// middle, so that the next changes find room.
+        private Object intoLeaf(byte[] leaf) {
+            var size = TreeLeaf.size(leaf);
+            var order = order(next);
+            var from = 0;
+            while (from < size && TreeLeaf.order(leaf, from) < order) {
+                from++;
+            }
+            while (from < size && compare(leaf, from, next) < 0) {
+                from++;
+            }
+            var to = from < size && compare(leaf, from, next) == 0 ? from + 1 : from;
+            var index = changes.index(next);
+            var added = removals.get(changes.arrival(next)) ? 0 : 1;
+            var by = TreeLeaf.slice(changes.leaf(next++), index, index + added);
+            growth += by.length - TreeLeaf.HEADER - TreeLeaf.length(leaf, from, to);
+            return from == to && added == 0
+                    ? leaf
+                    : ByteTree.Splice.inLeaf(leaf, from, to, by, TreeLeaf.LONGEST);
         }
 
         private Row intoLeaf(byte[] leaf, int end) {

@@ -105,6 +105,32 @@ class ByteTreeTest {
         return tree;
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void shortBatchesInALargeTreeEqualSingleChanges(int seed) {
+        var random = new Random(seed);
+        var single = seed == 0 ? ByteTree.NARROW : ByteTree.EMPTY;
+        var batched = single;
+        for (var round = 0; round < 400; round++) {
+            var editor = batched.edit();
+            for (var left = random.nextInt(40); left > 0; left--) {
+                var entry = any(random, seed);
+                if (round < 200 && left % 8 > 0) {
+                    single = single.with(entry.order, entry.name, entry.value);
+                    editor.put(entry.order, entry.name, entry.value);
+                    continue;
+                }
+                if (left % 8 > 0 && !single.isEmpty()) {
+                    entry = Entry.of(single.at(random.nextInt(single.size())));
+                }
+                single = single.without(entry.order, entry.name);
+                editor.remove(entry.order, entry.name);
+            }
+            batched = editor.build();
+            assertThat(batched).isEqualTo(single);
+        }
+    }
+
     @Test
     void cursorMovesBackwardsFromBehindTheEnd() {
         var at = numbers(3_000).seek(Long.MAX_VALUE, Bytes.EMPTY);
