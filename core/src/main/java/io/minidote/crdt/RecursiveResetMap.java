@@ -269,6 +269,13 @@ public record RecursiveResetMap(Fields fields)
         return fields.objects().size() == other.fields.objects().size();
     }
 
+    /// Whether both maps hold [only strings][#onlyStrings], and this one holds `count` more.
+    public boolean hasMoreStrings(RecursiveResetMap other, int count) {
+        return onlyStrings()
+                && other.onlyStrings()
+                && fields.objects().size() - other.fields.objects().size() == count;
+    }
+
     /// Whether the map holds only strings that clients see.
     public boolean onlyStrings() {
         return fields.onlyStrings();

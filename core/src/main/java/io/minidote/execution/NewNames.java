@@ -122,7 +122,7 @@ public final class NewNames {
         }
     }
 
-    /// The same for some strings of a map.
+    /// The same for the changed strings of a map.
     void noteFields(
             Key<?, ?, ?> key,
             List<Bytes> strings,
@@ -131,9 +131,10 @@ public final class NewNames {
         if (has(name(Location.of(key)))) {
             return;
         }
+        var areAllNew = after.hasMoreStrings(before, strings.size());
         for (var string : strings) {
-            var was = before.holdsString(string);
-            var is = after.holdsString(string);
+            var was = !areAllNew && before.holdsString(string);
+            var is = areAllNew || after.holdsString(string);
             if (is && !was && !hasGone(allFields(Location.of(key)))) {
                 appears(field(Location.of(key), string));
             } else if (was && !is) {
