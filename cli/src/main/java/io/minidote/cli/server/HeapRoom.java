@@ -28,6 +28,9 @@ final class HeapRoom {
     /// G1 frees the garbage that a marking has found within this number of young collections.
     private static final int COLLECTIONS_TO_FREE = 10;
 
+    /// `InitiatingHeapOccupancyPercent` in jvm.options.
+    private static final int MARKED_PERCENT = 86;
+
     private static final int MOST_COMPACTIONS = 6;
 
     /// Sizes are bytes.
@@ -161,7 +164,9 @@ final class HeapRoom {
         var size = heap.size();
         var free = size - heap.content();
         if (free < Math.min(recent, young) * 3 / 4) {
-            if (size != largest && size < ceiling - LEAST_ROOM && (isCompact || isFreed(total))) {
+            if (size != largest
+                    && size < ceiling - LEAST_ROOM
+                    && (isCompact || isFreed(total) && !marksItself())) {
                 isCompact &= !isBusy;
                 heap.mark(live + room, Math.max(size, live + room));
                 largest = heap.size() == size && size < live + room / 2 ? size : 0;
@@ -172,6 +177,12 @@ final class HeapRoom {
         // The collections of this method are no cost of the load.
         collections = heap.collections();
         pausedMillis = heap.pausedMillis();
+    }
+
+    /// Whether G1 has begun a long marking. A requested one would follow it, and cancel the
+    /// collections that free its garbage.
+    private boolean marksItself() {
+        return !isLoading && live > SMALL && heap.content() > heap.size() / 100 * MARKED_PERCENT;
     }
 
     private boolean isTooLarge(long size, long room) {
