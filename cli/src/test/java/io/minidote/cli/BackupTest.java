@@ -11,9 +11,12 @@ import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.migration.backup.BackupContents;
 import io.minidote.migration.backup.BackupFile;
+import io.minidote.migration.load.Progress;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -227,7 +230,8 @@ class BackupTest {
         assertThat(atA.call("EXEC").many()).hasSize(3 * MANY_KEYS);
         var file = folder.resolve("many.backup");
         assertThat(run(a, "backup", file.toString()).exitCode()).isZero();
-        var size = new BackupContents(file, true).size;
+        var unread = new PrintWriter(new StringWriter());
+        var size = new BackupContents(file, true, new Progress(unread, unread)).size;
 
         // INFO shows a status that the node reads twice a second.
         await().atMost(Duration.ofMinutes(1))

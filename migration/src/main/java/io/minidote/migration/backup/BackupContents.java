@@ -4,6 +4,7 @@ import io.minidote.client.SlotOwner;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.backup.Portion;
 import io.minidote.migration.load.NeededRoom;
+import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -14,9 +15,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The result of reading a whole backup, before anything is changed.
 public final class BackupContents {
+
+    /// A check reports its progress from this size on.
+    private static final long QUIET_BYTES = 8 << 20;
 
     final Path file;
     final BackupUsers users = new BackupUsers();
@@ -31,6 +36,7 @@ public final class BackupContents {
     /// Empty unless the backup was read thoroughly.
     public final NeededRoom size = new NeededRoom();
 
+    private final Progress progress;
     private long keys;
     private long bytes;
     private long largestPiece;
@@ -39,17 +45,29 @@ public final class BackupContents {
 
     /// @param thoroughly whether to build each value as a node would, and to measure it
     /// @throws CommandFailed if the file is incomplete or no backup
-    public BackupContents(Path file, boolean thoroughly) throws IOException {
+    public BackupContents(Path file, boolean thoroughly, Progress progress) throws IOException {
         this.file = file;
+        this.progress = progress;
+        read(entry -> {
+            if (entry.isUser()) {
+                users.add(entry);
+            } else if (entry.isPattern()) {
+                patterns.add(entry);
+            } else if (!add(entry, thoroughly)) {
+                damaged.add(entry.name());
+            }
+        });
+    }
+
+    private void read(BackupFile.Visitor visitor) throws IOException {
+        var total = bytes;
+        var done = new AtomicLong();
         BackupFile.read(
                 file,
                 entry -> {
-                    if (entry.isUser()) {
-                        users.add(entry);
-                    } else if (entry.isPattern()) {
-                        patterns.add(entry);
-                    } else if (!add(entry, thoroughly)) {
-                        damaged.add(entry.name());
+                    visitor.visit(entry);
+                    if (done.addAndGet(entry.size()) >= QUIET_BYTES && progress.isDue()) {
+                        progress.bytes("checked", done.get(), total);
                     }
                 });
     }
@@ -90,18 +108,14 @@ public final class BackupContents {
             return List.of(size);
         }
         var sizes = shards.stream().map(_ -> new NeededRoom()).toList();
-        BackupFile.read(
-                file,
-                entry -> {
-                    var slot = entry.name().slot();
-                    for (var i = 0; i < shards.size(); i++) {
-                        if (shards.get(i).owns(slot)
-                                && entry.isKey()
-                                && !damaged.contains(entry.name())) {
-                            add(sizes.get(i), entry, entry.portion().orElseThrow());
-                        }
-                    }
-                });
+        read(entry -> {
+            var slot = entry.name().slot();
+            for (var i = 0; i < shards.size(); i++) {
+                if (shards.get(i).owns(slot) && entry.isKey() && !damaged.contains(entry.name())) {
+                    add(sizes.get(i), entry, entry.portion().orElseThrow());
+                }
+            }
+        });
         return sizes;
     }
 
@@ -124,20 +138,16 @@ public final class BackupContents {
         var unfit = new LinkedHashMap<BackupFile.Name, String>();
         damaged.forEach(name -> unfit.put(name, "its data is damaged, or of a later release"));
         if (largestPiece > most) {
-            BackupFile.read(
-                    file,
-                    entry -> {
-                        long bytes =
-                                entry.portion()
-                                        .map(portion -> largestPiece(entry, portion))
-                                        .orElse(0L);
-                        if (bytes > most) {
-                            unfit.put(
-                                    entry.name(),
-                                    "one element takes %,d bytes, and the cluster accepts %,d: raise limit.value at every node"
-                                            .formatted(bytes, most));
-                        }
-                    });
+            read(entry -> {
+                long bytes =
+                        entry.portion().map(portion -> largestPiece(entry, portion)).orElse(0L);
+                if (bytes > most) {
+                    unfit.put(
+                            entry.name(),
+                            "one element takes %,d bytes, and the cluster accepts %,d: raise limit.value at every node"
+                                    .formatted(bytes, most));
+                }
+            });
         }
         unfit.keySet().removeIf(name -> !shard.owns(name.slot()));
         return unfit;

@@ -128,7 +128,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private ExitCode run(Path path) throws IOException, InterruptedException {
-        var backup = new BackupContents(path, flush || check);
+        var backup = new BackupContents(path, flush || check, progress());
         if (check && !backup.damaged.isEmpty()) {
             list("damaged, or of a later release", backup.damaged);
             return ExitCode.DATA_REFUSED;
@@ -238,7 +238,7 @@ public final class RestoreCommand implements Callable<Integer> {
     }
 
     private void restoreKeys(BackupContents backup, List<Share> shares) throws IOException {
-        var progress = new Progress(spec.commandLine().getOut(), spec.commandLine().getErr());
+        var progress = progress();
         for (var share : shares) {
             share.pipeline()
                     .problems
@@ -276,6 +276,10 @@ public final class RestoreCommand implements Callable<Integer> {
         for (var share : owners) {
             share.keys().restore(entry);
         }
+    }
+
+    private Progress progress() {
+        return new Progress(spec.commandLine().getOut(), spec.commandLine().getErr());
     }
 
     private void say(String format, Object... values) {
