@@ -10,6 +10,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -166,6 +167,33 @@ class LongPipelinesTest {
             }
         } catch (IOException _) {
             // The client has closed its connection.
+        }
+    }
+
+    @Test
+    void largeUpdatesWaitInTheSocketWhileEarlierOnesAreUnanswered() throws Exception {
+        var node = Replicas.running("a").node("a");
+        try (var door = RedisDoor.open(OneDoor.OPTIONS, node, Admin.none(), NodeInfo.none());
+                var me = new RespClient(door.address())) {
+            node.stopDisk();
+            var sending =
+                    new FutureTask<>(() -> {
+                        me.raw(times(20, RespClient.request("SET", "k", "x".repeat(MIB))));
+                        return true;
+                    });
+            Thread.ofPlatform().daemon().start(sending);
+            while (node.batches() < 4) {
+                Thread.sleep(10);
+            }
+            Thread.sleep(500);
+
+            assertThat(node.batches()).isEqualTo(4);
+
+            node.startDisk();
+            for (var i = 0; i < 20; i++) {
+                assertThat(me.answer()).isEqualTo("+OK");
+            }
+            assertThat(sending.get()).isTrue();
         }
     }
 }

@@ -38,6 +38,9 @@ public interface Pending {
 
         boolean isBrief();
 
+        /// The memory of its requests.
+        long bytes();
+
         void send();
     }
 

@@ -25,6 +25,9 @@ public final class ReplyQueue {
     /// A request that has not begun; the later ones wait behind it.
     private record Held(BooleanSupplier ready, Runnable begin) {}
 
+    /// Batches with this memory keep the writer busy. Further ones would only wait in the heap.
+    private static final long MOST_BYTES = 4 << 20;
+
     private final Client client;
     private final Outgoing outgoing;
     private final int most;
@@ -43,6 +46,9 @@ public final class ReplyQueue {
 
     /// Number of unanswered requests in batches, without the first of each.
     private int batched;
+
+    /// The memory of the batches that are sent, and not answered.
+    private long sentBytes;
 
     /// Whether the last of them is one that all later ones wait for.
     private boolean barrier;
@@ -79,10 +85,11 @@ public final class ReplyQueue {
         return !barrier && held.isEmpty() && !client.replica().isWaiting();
     }
 
-    /// Whether the unanswered requests are so many, or their replies so large, that no more are
-    /// read.
+    /// Whether the unanswered requests are so many, or they or their replies so large, that no more
+    /// are read.
     public boolean isFull() {
-        return pending.size() + batched >= most || !pending.isEmpty() && unsent.isLarge();
+        return pending.size() + batched >= most
+                || !pending.isEmpty() && (sentBytes >= MOST_BYTES || unsent.isLarge());
     }
 
     /// Makes a reply, and counts its memory for [#isFull].
@@ -111,6 +118,7 @@ public final class ReplyQueue {
         pending.forEach(Pending::drop);
         pending.clear();
         batched = 0;
+        sentBytes = 0;
     }
 
     /// Drops all requests: the connection closes.
@@ -144,6 +152,7 @@ public final class ReplyQueue {
                 }
                 if (next.isOver()) {
                     pending.remove();
+                    sentBytes -= next instanceof Pending.Batch batch ? batch.bytes() : 0;
                 } else {
                     batched--;
                 }
@@ -261,6 +270,7 @@ public final class ReplyQueue {
         var whole = filling;
         if (whole != null) {
             filling = null;
+            sentBytes += whole.bytes();
             whole.send();
         }
     }
