@@ -55,7 +55,7 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
         if (isWhole && key.drafts == null && isUnopposed()) {
             return delete();
         }
-        if (fits(key.seen.get(type).namedByReset())) {
+        if (fits(key.view(type).namedByReset())) {
             return null;
         }
         if (type == RecursiveResetMap.TYPE
@@ -63,7 +63,11 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
                 && fits(namedBesideLives())) {
             return request.rules.update(key, RecursiveResetMap.TYPE, new ResetWithLives());
         }
-        return isWhole && mayWin() ? delete() : Prepared.refused(NO_ROOM);
+        if (isWhole && mayWin()) {
+            return delete();
+        }
+        // An import would skip a refused trim, and keep members that its source has removed.
+        return request.isLoad() && !isWhole ? null : Prepared.refused(NO_ROOM);
     }
 
     /// An update of an expired key resets its old content first.

@@ -308,9 +308,11 @@ final class DatabaseFlush {
                 portions > 0
                         && removal.isPresent()
                         && writing.update(key, removal.get()) instanceof Prepared.Effect<E>;
+        // The portion that empties the key is the last, because clients may write it again.
+        var remains = writing.read(key).exists();
         return new Intent.Outcome.Done(
-                continues
+                continues && remains
                         ? new Taken(0, 0, List.of(new Large(key, portions - 1)))
-                        : new Taken(0, removal.isPresent() ? 1 : 0, List.of()));
+                        : new Taken(0, remains ? 1 : 0, List.of()));
     }
 }

@@ -11,6 +11,7 @@ import io.minidote.doors.redis.backup.RestoreCommands;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.ingest.ImportBatch;
 import io.minidote.doors.redis.move.Replies.Failed;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.script.FunctionLibraries;
@@ -84,8 +85,11 @@ final class Mover {
         } catch (Failed failed) {
             return failed.answer;
         } catch (HeapFull _) {
-            drop(); // a feed lacks the cargo that had no room
-            return Errors.HEAP_FULL;
+            if (!request.isKeyword(1, "NEXT")) {
+                return new Answer.Failure("BUSY " + HeapFull.WHY);
+            }
+            drop(); // the feed lacks the cargo that had no room, so the copy begins again
+            return new Answer.Failure(ImportBatch.MOVED_ON + " " + HeapFull.WHY);
         } catch (MalformedBytes
                 | IndexOutOfBoundsException
                 | IllegalArgumentException
