@@ -2,6 +2,7 @@ package io.minidote.budget;
 
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ public final class MemoryBudget {
     private final long[] held = new long[Holder.values().length];
 
     private volatile long size;
+    private volatile BooleanSupplier snapshotEnd = () -> false;
     private volatile Runnable collection;
     private volatile Runnable youngCollection = () -> {};
     private volatile @Nullable Supplier<Headroom> meter;
@@ -55,6 +57,13 @@ public final class MemoryBudget {
     public void collectWith(Runnable young, Runnable whole) {
         youngCollection = young;
         collection = whole;
+    }
+
+    /// Sets the wait for the snapshot in progress, which precedes the refusal of a modest request.
+    ///
+    /// @param wait returns whether a snapshot has ended
+    public void awaitSnapshotsWith(BooleanSupplier wait) {
+        snapshotEnd = wait;
     }
 
     /// Sets the measurement of the process, which a merge takes before each step.
@@ -133,6 +142,13 @@ public final class MemoryBudget {
             }
         }
         collect();
+        // Beside a snapshot, a few updates can copy most leaves of a large collection.
+        if (claim == Claim.REQUEST
+                && needed > freeOfSurvivors(claim) - slack
+                && needed <= size / 4
+                && snapshotEnd.getAsBoolean()) {
+            collect();
+        }
         return freeOfSurvivors(claim) - slack;
     }
 

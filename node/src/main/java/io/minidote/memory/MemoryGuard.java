@@ -5,6 +5,10 @@ import io.minidote.budget.MemoryBudget;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -39,11 +43,16 @@ public final class MemoryGuard {
     /// The room for these copies stays free for this time.
     private static final long LARGE_NANOS = Duration.ofSeconds(10).toNanos();
 
+    private static final int SNAPSHOT_SECONDS = 10;
+
+    private record Snapshot(Future<?> end, Runnable hurry) {}
+
     private final MemoryPlan plan;
     private final long oldRoom;
     private final LongConsumer limitData;
 
     private volatile @Nullable MemoryUse use;
+    private volatile @Nullable Snapshot snapshot;
     private volatile boolean isPaused;
     private volatile boolean isScarce;
     private volatile boolean isExhausted;
@@ -92,6 +101,34 @@ public final class MemoryGuard {
     /// @param returning the bytes of tables that collections will return to the system
     /// @param hasReader whether a snapshot, a state transfer or a transaction keeps old versions
     public record Data(long weight, long old, long free, long returning, boolean hasReader) {}
+
+    /// Reports the begin of a snapshot.
+    ///
+    /// @param hurry ends its rests
+    public void reportSnapshot(Future<?> end, Runnable hurry) {
+        snapshot = new Snapshot(end, hurry);
+    }
+
+    /// Waits for the snapshot in progress, and returns whether one has ended since the last call.
+    /// Only the first caller waits for a slow one.
+    public boolean awaitSnapshot() {
+        var awaited = snapshot;
+        if (awaited == null) {
+            return false;
+        }
+        awaited.hurry().run();
+        try {
+            var _ = awaited.end().get(SNAPSHOT_SECONDS, TimeUnit.SECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException _) {
+            return false;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return false;
+        } finally {
+            snapshot = null;
+        }
+    }
 
     /// Reports the begin or the end of a merge in place.
     public void reportMerge(boolean isRunning) {

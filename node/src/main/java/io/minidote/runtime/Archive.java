@@ -262,6 +262,7 @@ public final class Archive {
                             }
                         },
                         saving);
+        options.memory().reportSnapshot(saver, pace::hurry);
         saving.execute(this::requestCollection);
     }
 

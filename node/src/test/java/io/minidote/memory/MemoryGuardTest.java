@@ -2,7 +2,10 @@ package io.minidote.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.budget.Claim;
+import io.minidote.budget.MemoryBudget;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /// A process of 512 MiB. Sizes are MiB.
@@ -148,5 +151,19 @@ class MemoryGuardTest {
 
         assertThat(guard.isPaused()).isFalse();
         assertThat(dataLimit).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void requestWaitsForTheSnapshotThatHoldsItsRoom() {
+        var end = new CompletableFuture<Boolean>();
+        var budget =
+                new MemoryBudget(272 << 20, () -> end.isDone() ? 150 << 20 : 230 << 20, () -> {});
+        budget.awaitSnapshotsWith(guard::awaitSnapshot);
+        assertThat(budget.fits(Claim.REQUEST, 50 << 20)).isFalse();
+
+        guard.reportSnapshot(end, () -> end.complete(true));
+
+        assertThat(budget.fits(Claim.REQUEST, 100 << 20)).isFalse();
+        assertThat(budget.fits(Claim.REQUEST, 50 << 20)).isTrue();
     }
 }

@@ -66,6 +66,7 @@ final class MemoryWatch {
 
     /// The node has read its data.
     void guard(Server server) {
+        budget.awaitSnapshotsWith(server.node().memoryGuard()::awaitSnapshot);
         served =
                 new Served(
                         server.node().memoryGuard(),
