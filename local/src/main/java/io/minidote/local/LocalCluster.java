@@ -136,9 +136,14 @@ public final class LocalCluster implements AutoCloseable {
     ///
     /// @param index of the node it is told of
     public synchronized NodeProcess join(NodePlace place, int index) throws IOException {
+        return join(place, index, size() + 1);
+    }
+
+    /// @param nodes the number of nodes by which its share of the memory is divided
+    public synchronized NodeProcess join(NodePlace place, int index, int nodes) throws IOException {
         var there = node(index).place();
         var arguments = List.of("--join", there.host() + ":" + there.peerPort());
-        return start(place, arguments, size() + 1);
+        return start(place, arguments, nodes);
     }
 
     public synchronized int size() {

@@ -128,7 +128,8 @@ public record Minidote(String name, List<String> settings) implements Contender 
             cluster.join(
                     LocalCluster.place(
                             folder, "n" + (cluster.size() + 1), ports.get(0), ports.get(1)),
-                    0);
+                    0,
+                    cluster.size()); // it needs as much heap as its donor
         }
 
         /// It writes a snapshot when it stops.
