@@ -198,7 +198,9 @@ final class FlowWindow {
 
     /// Whether the line carries much data, and has not recently been the limit for it.
     synchronized boolean isAmple(long now) {
-        return step() >= AMPLE_STEP && fullUntil - now <= 0 && !isSlow(now);
+        // A window that stays open shows that the sender is the limit now.
+        return step() >= AMPLE_STEP
+                && (now - fullAt > SLACK || fullUntil - now <= 0 && !isSlow(now));
     }
 
     synchronized Optional<Duration> roundTrip() {

@@ -190,12 +190,13 @@ final class Transmitter implements AutoCloseable {
 
     private boolean isWorthPacking(int bytes) {
         var now = System.nanoTime();
-        if (options.compression() == LineOptions.Compression.ON
-                || options.maxRate().isLimited()
-                || window.isSlow(now)) {
+        if (options.compression() == LineOptions.Compression.ON || options.maxRate().isLimited()) {
             return bytes >= SHORTEST_PACKED;
         }
-        return bytes >= SHORTEST_PACKED_IF_FLUENT && (bytes < BULK_FROM || !window.isAmple(now));
+        if (bytes >= BULK_FROM) {
+            return !window.isAmple(now);
+        }
+        return bytes >= (window.isSlow(now) ? SHORTEST_PACKED : SHORTEST_PACKED_IF_FLUENT);
     }
 
     private byte[] pack(byte[] frame) throws IOException {

@@ -138,5 +138,8 @@ class FlowWindowTest {
         line.mbit = 300;
         line.run(3, true);
         assertThat(line.window.isAmple(line.now)).isFalse();
+        line.sourceMbit = 100;
+        line.run(2, true);
+        assertThat(line.window.isAmple(line.now)).isTrue();
     }
 }
