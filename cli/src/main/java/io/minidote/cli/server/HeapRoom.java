@@ -182,7 +182,7 @@ final class HeapRoom {
     /// Whether G1 has begun a long marking. A requested one would follow it, and cancel the
     /// collections that free its garbage.
     private boolean marksItself() {
-        return !isLoading && live > SMALL && heap.content() > heap.size() / 100 * MARKED_PERCENT;
+        return live > SMALL && heap.content() > heap.size() / 100 * MARKED_PERCENT;
     }
 
     private boolean isTooLarge(long size, long room) {
@@ -233,7 +233,10 @@ final class HeapRoom {
         }
         lowest = Math.min(lowest, content);
         live = isLoading || isFreed(total) ? lowest : Math.min(live, lowest);
-        var forOld = Math.min(live / 2, isLoading ? (live + SMALL) / 4 : (live + 3 * SMALL) / 8);
+        var forOld =
+                isLoading
+                        ? Math.min(live, SMALL + live / 4)
+                        : Math.min(live / 2, (live + 3 * SMALL) / 8);
         var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + forOld));
         if (recent >= ACTIVE) {
             // A fuller heap would be marked at each collection.
