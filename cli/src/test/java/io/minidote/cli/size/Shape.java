@@ -193,12 +193,12 @@ record Shape(DataType<?, ?, ?> type, Keys keys, int valueBytes, boolean expires)
 
     /// The batch that follows a number of elements.
     ///
-    /// @param limit `limit.value`, which also limits a whole document
+    /// @param limit `limit.value`, which also limits a whole document with its metadata
     Batch after(int elements, int limit) {
         var bytes = Math.min(valueBytes, limit - 64);
         var perKey =
                 type.hasJsonValues()
-                        ? Math.min(keys.elements, (limit - 32) / (bytes + 3))
+                        ? Math.clamp((limit - limit / 64) / (bytes + 3), 1, keys.elements)
                         : keys.elements;
         var first = elements % perKey;
         var count = Math.clamp((64 << 10) / (bytes + 20), 1, perKey - first);
