@@ -8,7 +8,6 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Operation.ResetWithLives;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.replica.RefusalCode;
-import io.minidote.state.Slot;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
