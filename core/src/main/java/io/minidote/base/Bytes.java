@@ -117,7 +117,12 @@ public final class Bytes implements Comparable<Bytes>, Weighed {
 
     /// Adds the bytes to a checksum, without a copy.
     public void addTo(CRC32C checksum) {
-        checksum.update(bytes);
+        addTo(checksum, 0);
+    }
+
+    /// The same for the bytes from an index on.
+    public void addTo(CRC32C checksum, int from) {
+        checksum.update(bytes, from, bytes.length - from);
     }
 
     /// Puts all bytes into a buffer, from its position on.

@@ -55,9 +55,8 @@ public final class Iterators {
             @Override
             public boolean hasNext() {
                 while (!inner.hasNext()) {
-                    inner =
-                            Collections
-                                    .emptyIterator(); // releases its elements, which may be large
+                    // This releases its elements, which may be large.
+                    inner = Collections.emptyIterator();
                     if (!source.hasNext()) {
                         return false;
                     }

@@ -14,39 +14,20 @@ public final class Seal {
 
     /// Writes it over the first bytes.
     public static void put(byte[] sealed) {
-        var sum = of(sealed);
+        var sum = of(Bytes.owning(sealed));
         for (var i = 0; i < BYTES; i++) {
             sealed[i] = (byte) (sum >>> (24 - 8 * i));
         }
     }
 
     /// Whether the bytes are as they were when it was [#put] there.
-    public static boolean fits(byte[] sealed) {
-        if (sealed.length < BYTES) {
-            return false;
-        }
-        var claimed = 0;
-        for (var i = 0; i < BYTES; i++) {
-            claimed = claimed << 8 | sealed[i] & 0xFF;
-        }
-        return claimed == of(sealed);
-    }
-
-    /// The same without a copy.
     public static boolean fits(Bytes sealed) {
-        if (sealed.length() < BYTES) {
-            return false;
-        }
-        var buffer = sealed.asBuffer();
-        var claimed = buffer.getInt();
-        var crc = new CRC32C();
-        crc.update(buffer);
-        return claimed == (int) crc.getValue();
+        return sealed.length() >= BYTES && sealed.asBuffer().getInt() == of(sealed);
     }
 
-    private static int of(byte[] sealed) {
+    private static int of(Bytes sealed) {
         var crc = new CRC32C();
-        crc.update(sealed, BYTES, sealed.length - BYTES);
+        sealed.addTo(crc, BYTES);
         return (int) crc.getValue();
     }
 }

@@ -199,7 +199,7 @@ public sealed interface LinkFrame {
 
     private static LinkFrame read(ByteReader in, byte[] bytes) {
         var claimed = in.readInt();
-        if (bytes.length < ENVELOPE || !Seal.fits(bytes)) {
+        if (bytes.length < ENVELOPE || !Seal.fits(Bytes.owning(bytes))) {
             throw in.malformed(0, "the checksum of the frame", "0x%08x".formatted(claimed));
         }
         var kind = in.readByte();

@@ -37,7 +37,7 @@ public interface Subject {
 
         /// Whether the seal of a received message is correct.
         default boolean isWhole(Bytes sealed) {
-            return Seal.fits(sealed.toArray());
+            return Seal.fits(sealed);
         }
 
         /// The fence of strong keys.

@@ -105,7 +105,7 @@ public final class Payload {
     public static boolean isWhole(Bytes payload) {
         return payload.length() > Seal.BYTES
                 && payload.at(Seal.BYTES) == VERSION
-                && Seal.fits(payload.toArray());
+                && Seal.fits(payload);
     }
 
     /// @param payload one that [#isWhole]
