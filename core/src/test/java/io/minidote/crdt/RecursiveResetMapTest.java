@@ -161,7 +161,7 @@ class RecursiveResetMapTest extends CrdtContract<RecursiveResetMap, Operation, E
     @Override
     public Operation operation(Random random) {
         return switch (random.nextInt(13)) {
-            case 0 -> new Operation.Reset();
+            case 0 -> random.nextBoolean() ? new Operation.Reset() : new Operation.ResetWithLives();
             case 12 -> new Operation.Delete(List.of(STRING.key()));
             case 1, 2 -> new Operation.Remove(List.of(field(random)));
             case 3 -> new Operation.Remove(List.of(field(random), field(random)));

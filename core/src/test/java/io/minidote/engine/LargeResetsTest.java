@@ -3,6 +3,7 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
@@ -14,16 +15,24 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Response;
 import io.minidote.state.Digest;
 import io.minidote.store.Layout;
+import java.util.List;
+import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Removals of keys whose reset has no memory to name their elements, beside concurrent updates.
 @Tag("slow")
 class LargeResetsTest {
 
     private static final int ELEMENTS = 52_000;
+
+    /// The number of fields that get random updates.
+    private static final int BUSY = 12;
+
     private static final Bytes NAME = Bytes.of("large");
     private static final Key<
                     RecursiveResetMap, RecursiveResetMap.Operation, RecursiveResetMap.Effect>
@@ -124,5 +133,73 @@ class LargeResetsTest {
         assertThat(a.view.objects().get(SCORES).size()).isZero();
         heal();
         assertThat(a.view.read(SCORES).value()).containsOnlyKeys(Bytes.of(-1));
+    }
+
+    /// A reset drops the lives unnamed, by a deletion or by the first write of the expired key.
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+    void replicasConvergeAfterResetsOfExpiringFields(int seed) {
+        var random = new Random(seed);
+        var assign = new StringValue.Operation.Assign(Bytes.of(10));
+        var fields = Crdt.SOME + 100;
+        a.update(
+                IntStream.range(0, 2 * fields)
+                        .mapToObj(i -> i % 2 == 0 ? string(i / 2, assign) : life(i / 2))
+                        .toArray(Change<?, ?, ?>[]::new));
+        disturb(random);
+        cluster.settle();
+        cluster.cut("a", "b");
+        disturb(random);
+        if (seed % 2 == 0) {
+            a.update(new Change<>(HASH, new RecursiveResetMap.Operation.ResetWithLives()));
+        } else {
+            a.update(
+                    new Change<>(
+                            new Key<>(NAME, NAME, Expiry.TYPE),
+                            new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + 50)));
+            cluster.pass(100);
+            a.update(string(0, assign));
+        }
+        assertThat(a.log.getLast().bytes().length())
+                .as("the lives have no names")
+                .isLessThan(1_000);
+        assertThat(a.view.read(HASH).size()).isEqualTo(seed % 2);
+        disturb(random);
+        b.update(string(BUSY, assign), life(BUSY));
+        if (seed % 4 >= 2) {
+            a.restart();
+        }
+        if (seed >= 4) {
+            a.prune();
+        }
+        heal();
+        var hash = b.view.read(HASH);
+        assertThat(IntStream.range(BUSY, fields).filter(i -> hash.holdsString(Bytes.of(i))))
+                .containsExactly(BUSY);
+        assertThat(hash.get(new Field<>(Bytes.of(BUSY), Expiry.TYPE)).due())
+                .hasValue(Expiry.LATEST);
+    }
+
+    private void disturb(Random random) {
+        for (var i = 0; i < 30; i++) {
+            var field = random.nextInt(BUSY);
+            var name = Bytes.of(field);
+            Change<?, ?, ?> change =
+                    switch (random.nextInt(5)) {
+                        case 0 -> string(field, new StringValue.Operation.Assign(name));
+                        case 1 -> string(field, new StringValue.Operation.Increment(1));
+                        case 2 -> life(field);
+                        case 3 ->
+                                new Change<>(
+                                        HASH,
+                                        new RecursiveResetMap.Operation.Delete(List.of(name)));
+                        default ->
+                                new Change<>(
+                                        HASH,
+                                        new RecursiveResetMap.Operation.Remove(
+                                                List.of(new Field<>(name, StringValue.TYPE))));
+                    };
+            (random.nextBoolean() ? a : b).update(change);
+        }
     }
 }
