@@ -62,11 +62,7 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
                 && fits(namedBesideLives())) {
             return request.rules.update(key, RecursiveResetMap.TYPE, new ResetWithLives());
         }
-        if (isWhole && mayWin()) {
-            return delete();
-        }
-        // An import would skip a refused trim, and keep members that its source has removed.
-        return request.isLoad() && !isWhole ? null : Prepared.refused(NO_ROOM);
+        return isWhole && mayWin() ? delete() : Prepared.refused(NO_ROOM);
     }
 
     /// An update of an expired key resets its old content first.

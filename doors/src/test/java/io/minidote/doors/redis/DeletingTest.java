@@ -2,12 +2,18 @@ package io.minidote.doors.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
+import io.minidote.doors.redis.rdb.Item;
 import io.minidote.state.KeyPrefix;
 import io.minidote.store.Layout;
 import java.io.IOException;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -197,18 +203,26 @@ class DeletingTest {
         answers(b, "LRANGE sess:7 0 -1", "[\"4\", \"5\"]");
     }
 
-    @Test
-    void aFlushRemovesInPortionsAKeyThatDelHasNoMemoryFor() throws IOException {
+    /// Gives a key more incremented elements than a reset has memory for.
+    ///
+    /// @param increment the arguments of a script's call for the element `n`
+    private void fillBeyondReset(String increment) throws IOException {
         close();
         replicas = Replicas.running(Layout.TABLES.within(bytes -> bytes < 10 << 20), "a", "b");
         connect();
         for (var from = 0; from < 52_000; from += 2_000) {
             a.ask(
                     "EVAL",
-                    "for i = 1, 2000 do redis.call('HINCRBY', 'h', ARGV[1] + i, 1) end",
+                    "for i = 1, 2000 do local n = ARGV[1] + i redis.call(%s) end"
+                            .formatted(increment),
                     "0",
                     "" + from);
         }
+    }
+
+    @Test
+    void aFlushRemovesInPortionsAKeyThatDelHasNoMemoryFor() throws IOException {
+        fillBeyondReset("'HINCRBY', 'h', n, 1");
         replicas.cut();
         answers(b, "HINCRBY h 7 5", ":6");
         assertThat(a.ask("DEL", "h")).contains("in portions", "TOOLARGE");
@@ -217,5 +231,38 @@ class DeletingTest {
         answers(a, "DBSIZE", ":0");
         replicas.heal();
         answers(a, "HGET h 7", "\"5\"");
+    }
+
+    @Test
+    void aFlushInPortionsEndsWhileAClientWritesTheKey() throws Exception {
+        fillBeyondReset("'HINCRBY', 'h', n, 1");
+        var flush = new FutureTask<>(() -> a.ask("FLUSHDB"));
+        try (var busy = new RespClient(doorOfA.address())) {
+            Thread.ofPlatform().daemon().start(flush);
+            while (!flush.isDone() && !Thread.currentThread().isInterrupted()) {
+                assertThat(busy.ask("HINCRBY", "h", "busy", "1")).startsWith(":");
+            }
+        }
+        assertThat(flush.get()).isEqualTo("+OK");
+        a.ask("HDEL", "h", "busy");
+        answers(a, "DBSIZE", ":0");
+    }
+
+    @Test
+    void anImportStopsAtATrimWithoutMemoryButDeletesTheWholeKey() throws IOException {
+        fillBeyondReset("'ZINCRBY', 'z', 1, n");
+        assertThat(imports("ZREMRANGEBYRANK z 0 -3")).startsWith("-ERR").contains("TOOLARGE");
+        answers(a, "ZCARD z", ":52000");
+        assertThat(imports("DEL z")).isEqualTo("[]");
+        answers(b, "DBSIZE", ":0");
+    }
+
+    /// Sends a command as the first batch of an import.
+    private String imports(String command) throws IOException {
+        var out = new ByteWriter();
+        ItemCodec.write(
+                new Item.Call(0, Stream.of(command.split(" ")).map(Bytes::of).toList()), out);
+        var head = Stream.of("MINIDOTE.INGEST", "APPLY", "", "next", "-1").map(Bytes::of);
+        return a.ask(Stream.concat(head, Stream.of(out.toBytes())).toArray(Bytes[]::new));
     }
 }

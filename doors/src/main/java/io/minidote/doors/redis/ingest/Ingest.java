@@ -26,6 +26,7 @@ import io.minidote.doors.redis.ingest.ImportBatch.Stored;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.types.RedisTypes;
+import io.minidote.replica.RefusalCode;
 import io.minidote.replica.Writing;
 import io.minidote.shard.Slots;
 import io.minidote.state.Bucket;
@@ -283,7 +284,10 @@ public final class Ingest {
                 skip(writing, request, item, obstacle.get(), skipped);
             } else if ((item instanceof Item.Data data ? write(writing, data) : call(batch, item))
                     instanceof Answer.Failure(var error)) {
-                if (item instanceof Item.Data || batch.attempt().hasFailed()) {
+                // A skipped removal would keep elements that the source has removed.
+                if (item instanceof Item.Data
+                        || batch.attempt().hasFailed()
+                        || RefusalCode.TOOLARGE.marks(error)) {
                     return Answer.error(ItemCodec.name(item) + ": " + error);
                 }
                 skip(writing, request, item, error, skipped);
