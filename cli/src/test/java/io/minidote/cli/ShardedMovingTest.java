@@ -183,6 +183,33 @@ class ShardedMovingTest extends ImportFixture {
     }
 
     @Test
+    void aRestoreReplacesTheDataOfFullShards() throws IOException {
+        fillShards("saved");
+        var expected = contents(shards);
+        var backup = folder.resolve("backup");
+        succeeds(at(middle(), "backup", backup));
+        fillShards("later");
+
+        succeeds(at(middle(), "restore", "--flush", backup));
+
+        assertThat(contents(shards)).isEqualTo(expected);
+    }
+
+    /// Replaces the data by a list and strings, until each shard refuses.
+    private void fillShards(String name) throws IOException {
+        for (var i = 0; i < shards.size(); i++) {
+            var shard = shards.get(i);
+            var key = List.of("{b}", "{c}", "{a}").get(i) + name;
+            var value = "x".repeat(20_000);
+            shard.run("FLUSHALL; CONFIG SET maxmemory 2mb");
+            shard.repeat(30, "RPUSH %s #%s".formatted(key, value));
+            for (var n = 0; !shard.connection().call("SET", key + n, value).failsWith("OOM"); n++) {
+                assertThat(n).isLessThan(200);
+            }
+        }
+    }
+
+    @Test
     void oneShardIsNeverTakenForAll() throws IOException {
         var file = folder.resolve("file");
         middle().run("SET {c} 1; ACL SETUSER saver on >secret ~* +minidote.export");

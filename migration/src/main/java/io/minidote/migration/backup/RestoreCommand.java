@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -256,17 +257,41 @@ public final class RestoreCommand implements Callable<Integer> {
                             }
                         }
                     });
+            for (var share : shares) {
+                repeatRefused(backup, share, progress);
+            }
         } finally {
             shares.forEach(share -> share.keys().close());
         }
         for (var share : shares) {
             var pipeline = share.pipeline();
-            pipeline.finish();
             for (var name : pipeline.incomplete) {
                 pipeline.problems.putIfAbsent(
                         name, "it lacks the elements that its set_2p has removed for ever");
             }
         }
+    }
+
+    private static void repeatRefused(BackupContents backup, Share share, Progress progress)
+            throws IOException {
+        share.pipeline().finish();
+        var names = share.pipeline().beginRepetition();
+        if (names.isEmpty()) {
+            return;
+        }
+        progress.note("the node lacked memory for %,d keys; sending them again", names.size());
+        var done = new AtomicLong();
+        BackupFile.read(
+                backup.file,
+                entry -> {
+                    if (names.contains(entry.name())) {
+                        share.keys().restore(entry);
+                        done.addAndGet(entry.size());
+                    }
+                    if (progress.isDue()) {
+                        progress.bytes("repeated", done.get(), 0);
+                    }
+                });
     }
 
     private void route(BackupFile.Entry entry, List<Share> shares) throws IOException {

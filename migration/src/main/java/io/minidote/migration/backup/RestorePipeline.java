@@ -4,6 +4,7 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.migration.load.Capacity;
 import io.minidote.migration.load.Window;
 import io.minidote.replica.RefusalCode;
@@ -21,10 +22,13 @@ import java.util.concurrent.locks.LockSupport;
 /// succeed.
 final class RestorePipeline {
 
-    /// Maximum time without any arrival of requested rights.
+    /// Maximum time without any arrival of requested rights, or without room in the heap.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration PAUSE = Duration.ofMillis(20);
+
+    /// Each refusal for heap costs the node a collection.
+    private static final Duration HEAP_PAUSE = Duration.ofMillis(500);
 
     /// Maximum number and size of the transactions that empty one key.
     private static final int STEPS = 1 << 20;
@@ -56,6 +60,12 @@ final class RestorePipeline {
     private final Window<Sent> window;
     private final List<Refused> again = new ArrayList<>();
 
+    /// Whether each request is finished before the next, so that any can be repeated.
+    private boolean isStepwise;
+
+    /// False after a futile wait for heap: each further key would take as long.
+    private boolean awaitsHeap = true;
+
     RestorePipeline(RespConnection connection, Capacity limits) {
         this.connection = connection;
         this.limits = limits;
@@ -70,6 +80,31 @@ final class RestorePipeline {
             finish();
         }
         send(new Sent(name, words, replaces));
+        if (isStepwise) {
+            finish();
+        }
+    }
+
+    /// Removes the keys that lacked heap from the [#problems], and returns them. They must be sent
+    /// from their start, because later portions may have overtaken the refused one.
+    Set<BackupFile.Name> beginRepetition() {
+        var names = new LinkedHashSet<BackupFile.Name>();
+        problems.forEach((name, why) -> {
+            if (lacksHeap(why)) {
+                names.add(name);
+            }
+        });
+        problems.keySet().removeAll(names);
+        isStepwise = true;
+        return names;
+    }
+
+    private static boolean lacksHeap(String why) {
+        return why.contains(HeapFull.WHY);
+    }
+
+    private boolean isHeapMissing() {
+        return again.stream().map(Refused::why).anyMatch(RestorePipeline::lacksHeap);
     }
 
     private void send(Sent request) throws IOException {
@@ -82,7 +117,7 @@ final class RestorePipeline {
         window.drain();
         var until = System.nanoTime() + PATIENCE.toNanos();
         while (!again.isEmpty() && System.nanoTime() < until) {
-            LockSupport.parkNanos(PAUSE.toNanos());
+            LockSupport.parkNanos((isHeapMissing() ? HEAP_PAUSE : PAUSE).toNanos());
             var refused = List.copyOf(again);
             again.clear();
             for (var each : refused) {
@@ -98,6 +133,7 @@ final class RestorePipeline {
                 until = System.nanoTime() + PATIENCE.toNanos();
             }
         }
+        awaitsHeap &= !isHeapMissing();
         again.forEach(each -> problems.putIfAbsent(each.request().name(), each.why()));
         again.clear();
     }
@@ -128,7 +164,9 @@ final class RestorePipeline {
         switch (reply) {
             case Reply.Failure(var error) when error.startsWith("ERR ") -> {
                 var why = error.substring(4);
-                if (has(why, RefusalCode.NORIGHTS) || isTooLarge(why) && request.replaces()) {
+                if (has(why, RefusalCode.NORIGHTS)
+                        || isTooLarge(why) && request.replaces()
+                        || lacksHeap(why) && awaitsHeap && (isStepwise || request.replaces())) {
                     again.add(new Refused(request, why));
                 } else {
                     problems.putIfAbsent(request.name(), why);

@@ -4,6 +4,7 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.migration.move.Stopped.Cause;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -88,7 +89,7 @@ final class Member implements AutoCloseable {
                     case "LOADING" -> Cause.LOADING;
                     case "NOTFILLING", "ENDED" -> Cause.OVERTAKEN;
                     case "POSITION" -> Cause.GAP;
-                    default -> Cause.REFUSED;
+                    default -> error.contains(HeapFull.WHY) ? Cause.LOST : Cause.REFUSED;
                 };
         return new Stopped(cause, "%s answered: %s".formatted(this, error));
     }

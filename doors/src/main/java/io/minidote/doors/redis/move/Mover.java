@@ -86,7 +86,7 @@ final class Mover {
             return failed.answer;
         } catch (HeapFull _) {
             if (!request.isKeyword(1, "NEXT")) {
-                return new Answer.Failure("BUSY " + HeapFull.WHY);
+                return Errors.HEAP_FULL;
             }
             drop(); // the feed lacks the cargo that had no room, so the copy begins again
             return new Answer.Failure(ImportBatch.MOVED_ON + " " + HeapFull.WHY);
