@@ -15,6 +15,8 @@ import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.function.Consumer;
 
 /// An incarnation of a node: its replica with log and snapshots, from recovery to the end.
@@ -81,23 +83,30 @@ public record Incarnation(
             Consumer<String> note)
             throws IOException {
         var settings = options.replica().apply(nonZero());
-        var replica =
-                new Replica(
-                        storage.replica(),
-                        storage.setAside().isEmpty() ? settings : settings.afterStartingOver(),
-                        saved);
-        var replay = new LogReplay(replica, saved.heads(), storage.log().path(""));
+        // The replica builds its indexes while this thread checks the log before the snapshot.
+        var replay =
+                CompletableFuture.supplyAsync(() ->
+                        new LogReplay(
+                                new Replica(
+                                        storage.replica(),
+                                        storage.setAside().isEmpty()
+                                                ? settings
+                                                : settings.afterStartingOver(),
+                                        saved),
+                                saved.heads(),
+                                storage.log().path("")));
         var log =
                 OperationLog.open(
                         options.diskWatch().watch(storage.log()),
                         options.log().apply(RANDOM.nextLong()),
                         saved.appends(),
                         saved.view().clock(),
-                        replay,
-                        replay::await,
+                        frame -> LogReplay.await(replay).accept(frame),
+                        () -> LogReplay.await(replay).await(),
                         new Notes("replaying the log", note));
         snapshots.deleteBefore(OperationLog.replayableFrom(storage.log()));
-        return new Incarnation(number, replica, log, snapshots, replay.bytes());
+        return new Incarnation(
+                number, replay.join().replica(), log, snapshots, replay.join().bytes());
     }
 
     private static Layout layout() {
@@ -130,7 +139,7 @@ public record Incarnation(
             throws IOException {
         var reader = new SavedCodec.Reader(layout);
         try (var chunks = stored.chunks(new Notes("reading the newest snapshot", note))) {
-            chunks.allInto(reader);
+            chunks.allInto(reader, ForkJoinPool.commonPool());
         }
         return reader.finish();
     }

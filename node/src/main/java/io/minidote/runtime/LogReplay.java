@@ -71,6 +71,10 @@ final class LogReplay implements Consumer<Frame> {
         applied.add(CompletableFuture.completedFuture(null));
     }
 
+    Replica replica() {
+        return replica;
+    }
+
     /// Bytes of the frames in the log.
     long bytes() {
         return bytes;
@@ -133,12 +137,16 @@ final class LogReplay implements Consumer<Frame> {
         await(applied.getLast());
     }
 
-    private static void await(CompletableFuture<Void> batch) {
+    /// The result of work on another thread, or the exception that it has thrown.
+    static <T> T await(CompletableFuture<T> work) {
         try {
-            batch.join();
+            return work.join();
         } catch (CompletionException failed) {
             if (failed.getCause() instanceof RuntimeException broken) {
                 throw broken;
+            }
+            if (failed.getCause() instanceof Error error) {
+                throw error;
             }
             throw failed;
         }

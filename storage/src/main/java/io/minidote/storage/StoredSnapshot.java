@@ -6,7 +6,11 @@ import io.minidote.codec.SavedCodec;
 import io.minidote.state.SavedState;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 
 /// A snapshot on disk.
 public final class StoredSnapshot {
@@ -72,6 +76,9 @@ public final class StoredSnapshot {
     /// The chunks of one snapshot, read one at a time.
     public static final class Chunks implements Closeable {
 
+        /// Only earlier releases wrote longer chunks, each with a whole key.
+        private static final int SHORT_CHUNK = 1 << 20;
+
         private final String path;
         private final SnapshotFormat.Reader reader;
         private final DiskFile file;
@@ -95,21 +102,53 @@ public final class StoredSnapshot {
         /// Passes the next chunk to `reader`. Returns whether there was one.
         public boolean into(SavedCodec.Reader reader) throws IOException {
             var next = next();
-            if (next.isPresent()
-                    && reader.accept(next.get()) instanceof Decoded.Malformed<Integer> malformed) {
-                throw new CorruptFile(path, 0, "a chunk " + malformed);
+            if (next.isPresent()) {
+                decode(next.get(), reader);
             }
             return next.isPresent();
         }
 
+        private void decode(Bytes chunk, SavedCodec.Reader reader) throws CorruptFile {
+            if (reader.accept(chunk) instanceof Decoded.Malformed<Integer> malformed) {
+                throw new CorruptFile(path, 0, "a chunk " + malformed);
+            }
+        }
+
         /// Passes all further chunks to `reader`.
-        public void allInto(SavedCodec.Reader reader) throws IOException {
-            while (into(reader)) {
-                continue;
+        ///
+        /// @param ahead reads the next chunk while a short one is decoded
+        public void allInto(SavedCodec.Reader reader, Executor ahead) throws IOException {
+            var chunk = next();
+            while (chunk.isPresent()) {
+                var following = new FutureTask<>(this::next);
+                if (chunk.get().length() <= SHORT_CHUNK) {
+                    ahead.execute(following);
+                }
+                decode(chunk.get(), reader);
+                chunk = Optional.empty(); // two long chunks may not fit together
+                chunk = finish(following);
             }
             if (!reader.mayEnd()) {
                 throw new CorruptFile(
                         path, 0, "the last chunk ends within an object or the answers");
+            }
+        }
+
+        /// Reads on this thread, unless the other one has begun.
+        private static Optional<Bytes> finish(FutureTask<Optional<Bytes>> reading)
+                throws IOException {
+            reading.run();
+            try {
+                return reading.get();
+            } catch (ExecutionException failed) {
+                switch (failed.getCause()) {
+                    case IOException unread -> throw unread;
+                    case Error error -> throw error;
+                    case null, default -> throw new IllegalStateException(failed);
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while reading a snapshot");
             }
         }
 

@@ -148,7 +148,7 @@ class StateFilesTest {
     private static SavedState read(StoredSnapshot stored) throws IOException {
         var reader = new SavedCodec.Reader();
         try (var chunks = stored.chunks(Progress.SILENT)) {
-            chunks.allInto(reader);
+            chunks.allInto(reader, Runnable::run);
         }
         return reader.finish();
     }
