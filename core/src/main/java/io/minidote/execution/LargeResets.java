@@ -11,8 +11,8 @@ import io.minidote.replica.RefusalCode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The rules for a key that is slow to reset, because the effect would name its
-/// incremented or expiring elements.
+/// The rules for a key that is slow to reset, because the effect would name its incremented or
+/// expiring elements.
 ///
 /// Without memory for the names, times to live are dropped unnamed. Increments can't be: only the
 /// issuer knows the totals that it has seen. Such a reset is refused, because other clients would

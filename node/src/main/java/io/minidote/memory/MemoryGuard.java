@@ -9,6 +9,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 /// budget allows. A garbage collection or the end of a reader cures both. If neither helps, the
 /// data itself takes the memory. Then it may not grow, and updates continue, so that clients can
 /// remove keys.
+///
+/// Data stops growing before the heap is full, because an equal node needs room to load a copy.
 ///
 /// The writer reports its tables, and a server reports the process. Without a server's reports no
 /// update waits. Times are those of [System#nanoTime].
@@ -52,7 +55,7 @@ public final class MemoryGuard {
     private final LongConsumer limitData;
 
     private volatile @Nullable MemoryUse use;
-    private volatile @Nullable Snapshot snapshot;
+    private final AtomicReference<@Nullable Snapshot> snapshot = new AtomicReference<>();
     private volatile boolean isPaused;
     private volatile boolean isScarce;
     private volatile boolean isExhausted;
@@ -66,6 +69,9 @@ public final class MemoryGuard {
 
     private boolean clientReads;
     private boolean isFull;
+
+    /// The least weight since the heap last had room for more data.
+    private long weightWithRoom;
 
     /// The old versions, and the lack of heap, that a pause could not cure.
     private long toleratedOld;
@@ -106,13 +112,13 @@ public final class MemoryGuard {
     ///
     /// @param hurry ends its rests
     public void reportSnapshot(Future<?> end, Runnable hurry) {
-        snapshot = new Snapshot(end, hurry);
+        snapshot.set(new Snapshot(end, hurry));
     }
 
     /// Waits for the snapshot in progress, and returns whether one has ended since the last call.
     /// Only the first caller waits for a slow one.
     public boolean awaitSnapshot() {
-        var awaited = snapshot;
+        var awaited = snapshot.get();
         if (awaited == null) {
             return false;
         }
@@ -126,7 +132,7 @@ public final class MemoryGuard {
             Thread.currentThread().interrupt();
             return false;
         } finally {
-            snapshot = null;
+            snapshot.compareAndSet(awaited, null);
         }
     }
 
@@ -188,6 +194,11 @@ public final class MemoryGuard {
         var needed = measured.content() + Math.max(free, free / 2 + COPIES * largest);
         var lack = Math.max(needed, measured.heap() - plan.margin() / 2) - ceiling;
         var old = data.old();
+        var forData = room.limit(Claim.MERGE) - measured.content();
+        weightWithRoom = forData >= 0 ? data.weight() : Math.min(weightWithRoom, data.weight());
+        // The content includes a large update that waits.
+        var hasOutgrown =
+                !isFull && data.weight() > weightWithRoom + free / 8 && largest <= free / 2;
 
         if (!isPaused || hasReader() || measured.tables() < tablesThen - MIB) {
             tablesThen = measured.tables();
@@ -200,14 +211,19 @@ public final class MemoryGuard {
         }
         toleratedOld = Math.min(toleratedOld, old);
         toleratedLack = Math.min(toleratedLack, Math.max(0, lack) + free / 2);
-        if (isFull && needed + free < ceiling) {
+        if (isFull && needed + free < ceiling && forData > free / 2) {
             isFull = false;
             toleratedLack = 0;
             limitData.accept(Long.MAX_VALUE);
         }
         // A pause ends only with some room, or the next one would begin at once.
         var spare = isPaused && needed + free / 4 > ceiling + toleratedLack;
-        pause(old - toleratedOld > oldRoom || lack > toleratedLack || spare, now);
+        pause(
+                old - toleratedOld > oldRoom
+                        || lack > toleratedLack
+                        || spare
+                        || hasOutgrown && !isFull,
+                now);
         needsRoom = needed + 2 * free > ceiling;
         isScarce =
                 isPaused
@@ -216,7 +232,7 @@ public final class MemoryGuard {
         // The budget has a margin above the ceiling, but the JVM's limit has none.
         var mostContent = Math.min(ceiling, measured.largestHeap() - free);
         isExhausted = isFull && measured.content() > mostContent;
-        isHeapTight = needed + free > ceiling;
+        isHeapTight = needed + free > ceiling || hasOutgrown;
     }
 
     private boolean hasReader() {
@@ -228,7 +244,7 @@ public final class MemoryGuard {
             toleratedOld = old - oldRoom / 4;
             return;
         }
-        toleratedLack = Math.max(0, lack) + free / 2;
+        toleratedLack = lack < -free / 4 ? 0 : Math.max(0, lack) + free / 2;
         if (!isFull && !mayGrow) {
             isFull = true;
             limitData.accept(Math.max(MIB, data.weight()));

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.budget.Claim;
 import io.minidote.budget.MemoryBudget;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// A process of 512 MiB. Sizes are MiB.
 class MemoryGuardTest {
@@ -165,5 +168,39 @@ class MemoryGuardTest {
 
         assertThat(budget.fits(Claim.REQUEST, 100 << 20)).isFalse();
         assertThat(budget.fits(Claim.REQUEST, 50 << 20)).isTrue();
+    }
+
+    /// Values of 1 MiB take twice their weight.
+    @ParameterizedTest
+    @CsvSource({"512, 271", "2048, 1515", "4096, 3154", "32768, 26214"})
+    void acceptedDataFitsIntoAnEqualNode(long total, long heap) {
+        var plan = MemoryPlan.of(OptionalLong.empty(), total << 20, heap << 20, true);
+        var filled = new MemoryGuard(plan, Long.MAX_VALUE, limit -> dataLimit = limit);
+        var use = new MemoryUse(0, 0, 0, heap << 20, 0, 0);
+        var weight = 0L;
+        for (var step = 0; step < total && dataLimit == Long.MAX_VALUE; step++) {
+            weight += filled.isPaused() ? 0 : 1 << 20;
+            use = new MemoryUse(0, 2 * weight, 2 * weight, heap << 20, 0, 0);
+            now += Duration.ofSeconds(1).toNanos();
+            filled.reportCollection();
+            filled.reportData(new MemoryGuard.Data(weight, 0, 0, 0, false), now);
+            filled.reportProcess(use, false, now);
+        }
+
+        var room = plan.headroom(use);
+        assertThat(dataLimit).isEqualTo(weight);
+        assertThat(filled.holdsBackPeers()).isFalse();
+        assertThat(use.content())
+                .isBetween(
+                        (heap << 20) * 3 / 4,
+                        room.limit(Claim.MERGE_IN_PLACE) - room.spare() * 3 / 4);
+    }
+
+    @Test
+    void garbageWithoutGrowthMayUseTheRoomForCopies() {
+        old(0, false);
+        process(150, 0);
+        process(225, 0);
+        assertThat(guard.isPaused()).isFalse();
     }
 }
