@@ -211,4 +211,21 @@ class HeapRoomTest {
 
         assertThat(heap.markings).isLessThan(2);
     }
+
+    @Test
+    void noMarkingIsRequestedBehindOneThatG1HasBegun() throws InterruptedException {
+        heap.live = 600 * MIB;
+        heap.size = 620 * MIB;
+        look(100, BUSY);
+        assertThat(heap.markings).isZero();
+    }
+
+    @Test
+    void loadingNodeGetsRoomForMoreOldObjects() throws InterruptedException {
+        heap.live = 100 * MIB;
+        heap.size = 110 * MIB;
+        room.setLoading(true);
+        look(2, 2 * BUSY);
+        assertThat(heap.size).isEqualTo(2 * heap.live + YoungGeneration.LEAST);
+    }
 }

@@ -18,6 +18,9 @@ record Shape(DataType<?, ?, ?> type, Keys keys, int valueBytes, boolean expires)
     /// Stands for the node's `limit.value`.
     static final int LARGEST = Integer.MAX_VALUE;
 
+    /// Such a value takes two regions of the heap, so the process is full before `memory.max`.
+    static final int WASTEFUL = 1 << 20;
+
     private static final String DAY = "86400";
 
     enum Keys {
@@ -181,10 +184,12 @@ record Shape(DataType<?, ?, ?> type, Keys keys, int valueBytes, boolean expires)
             shapes.add(new Shape(type, Keys.HUGE, 100, true));
             shapes.add(new Shape(type, Keys.HUGE, 2_000, false));
             shapes.add(new Shape(type, Keys.HUGE, LARGEST, false));
+            shapes.add(new Shape(type, Keys.HUGE, WASTEFUL, false));
             shapes.add(new Shape(type, Keys.MIDDLING, 100, true));
         } else if (kind == Kind.VALUE) {
             shapes.add(new Shape(type, Keys.TINY, LARGEST, false));
             shapes.add(new Shape(type, Keys.TINY, 600_000, true));
+            shapes.add(new Shape(type, Keys.TINY, WASTEFUL, false));
         }
         shapes.add(new Shape(type, Keys.TINY, 10, false));
         shapes.add(new Shape(type, Keys.TINY, 10, true));

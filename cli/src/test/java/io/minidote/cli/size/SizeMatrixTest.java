@@ -67,7 +67,7 @@ class SizeMatrixTest {
                 shapes.add(
                         choose(
                                 Shape.of(entry.type()).stream()
-                                        .filter(shape -> shape.valueBytes() != Shape.LARGEST),
+                                        .filter(shape -> shape.valueBytes() < Shape.WASTEFUL),
                                 random));
             }
         }
@@ -124,7 +124,7 @@ class SizeMatrixTest {
         if (count > 0) {
             var shapes =
                     Shape.all().stream()
-                            .filter(shape -> shape.valueBytes() != Shape.LARGEST)
+                            .filter(shape -> shape.valueBytes() < Shape.WASTEFUL)
                             .toList();
             run(TOGETHER, shapes, _ -> size.data * 3L / 4 / shapes.size(), chosen(TOGETHER), size);
         }
@@ -220,7 +220,7 @@ class SizeMatrixTest {
         try {
             work.execute();
             peak = full.takePeak();
-            problem = peak < SmallNode.MEBIBYTES * 0.9 ? "" : "too much memory";
+            problem = peak < full.size.mebibytes * 0.9 ? "" : "too much memory";
         } catch (InterruptedException timeout) {
             throw timeout;
         } catch (Throwable failed) {

@@ -20,26 +20,37 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// A server with 512 MiB, through all its starts.
+/// A server with limited memory, through all its starts.
 final class SmallNode {
 
-    static final int MEBIBYTES = 512;
     static final Duration PATIENCE = Duration.ofMinutes(5);
+
+    private static final long LARGE_DATA =
+            (4L << 30) / 100 * Integer.getInteger("minidote.share", 40);
 
     enum Size {
         /// The default `memory.max`.
-        FULL(128 << 20, 140 << 20, "--log-retention-bytes=64MiB"),
+        FULL(512, 128 << 20, 140 << 20, "--log-retention-bytes=64MiB"),
         /// An eighth of it. This finds wrong data, but hardly a lack of memory.
         REDUCED(
+                512,
                 16 << 20,
                 40 << 20,
                 "--memory-max=16MiB",
                 "--limit-value=1MiB",
                 "--limit-transaction=2MiB",
                 "--log-segment-bytes=4MiB",
-                "--log-retention-bytes=4MiB");
+                "--log-retention-bytes=4MiB"),
+        /// The least memory at which data gets its highest share.
+        LARGE(
+                4096,
+                LARGE_DATA,
+                300 << 20,
+                "--log-retention-bytes=64MiB",
+                "--memory-max=" + LARGE_DATA);
 
-        final int data;
+        final int mebibytes;
+        final long data;
 
         /// More than the log and the memory keep for an absent member.
         final int missedBytes;
@@ -47,7 +58,8 @@ final class SmallNode {
         @SuppressWarnings("ImmutableEnumChecker")
         private final List<String> settings;
 
-        Size(int data, int missedBytes, String... settings) {
+        Size(int mebibytes, long data, int missedBytes, String... settings) {
+            this.mebibytes = mebibytes;
             this.data = data;
             this.missedBytes = missedBytes;
             this.settings = List.of(settings);
@@ -61,14 +73,15 @@ final class SmallNode {
     private long peak;
 
     SmallNode(Path folder, String name, Size size) throws IOException {
-        settings.add("--memory-total=" + MEBIBYTES + "MiB");
+        settings.add("--memory-total=" + size.mebibytes + "MiB");
         settings.add("--test-faults=true");
         settings.addAll(size.settings);
         // The optimising compiler takes memory, so the full size must have it.
         options =
                 "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=%dm%s"
                         .formatted(
-                                MEBIBYTES, size == Size.REDUCED ? " -XX:TieredStopAtLevel=1" : "");
+                                size.mebibytes,
+                                size == Size.REDUCED ? " -XX:TieredStopAtLevel=1" : "");
         var ports = FreePorts.find(2);
         place = LocalCluster.place(folder, name, ports.get(0), ports.get(1));
     }
