@@ -35,6 +35,9 @@ public final class LostWrites {
     /// Maximum number of writes listed.
     public static final int MOST = 1_000;
 
+    /// From this size on a value is not printed: its text could fill the heap.
+    private static final int MIB = 1 << 20;
+
     /// @param dot the lost assignment; empty if a deletion won, which happens to a write only once
     private record Noted(Optional<Place> dot, LostWrite write) {}
 
@@ -151,7 +154,7 @@ public final class LostWrites {
                         new LostWrite(
                                 key,
                                 beaten.field(),
-                                Excerpt.of(beaten.value().text()),
+                                excerpt(beaten.value()),
                                 Optional.of(beaten.time())
                                         .filter(time -> !time.equals(HybridTime.ZERO)),
                                 beaten.by().replica(),
@@ -212,8 +215,15 @@ public final class LostWrites {
             Optional<HybridTime> written,
             ReplicaId by,
             HybridTime since) {
-        var value = Excerpt.of(String.valueOf(state.value()));
+        var value =
+                state.weight() < MIB
+                        ? Excerpt.of(String.valueOf(state.value()))
+                        : "(" + state.weight() / MIB + " MiB)";
         note(Optional.empty(), new LostWrite(key, field, value, written, by, since));
+    }
+
+    private static String excerpt(Bytes value) {
+        return Excerpt.of(value.slice(0, Math.min(value.length(), MIB)).text());
     }
 
     /// Whether this replica has written something here after its first `seen` events. That is what
@@ -222,7 +232,7 @@ public final class LostWrites {
             DataType<S, O, E> type, S state, long seen) {
         var all = delivered.get();
         return state.incrementedSince(self, seen)
-                || state.merge(all, type.empty(), all.cutTo(self, seen)).exists();
+                || type.empty().merge(all.cutTo(self, seen), state, all).exists();
     }
 
     private void note(Optional<Place> place, LostWrite write) {

@@ -286,4 +286,22 @@ class LostWritesTest {
         assertThat(lost(a).latest()).hasSize(LostWrites.MOST);
         assertThat(lost(a).latest().getFirst().field()).isEqualTo(Bytes.of("f1"));
     }
+
+    @Test
+    void aLargeObjectIsListedByItsSize() {
+        var set = key(AddWinsSet.TYPE);
+        for (var i = 0; i < 100; i++) {
+            a.update(
+                    new Change<>(
+                            set,
+                            new AddWinsSet.Operation.Add(
+                                    List.of(Bytes.of(i + "v".repeat(11_000))))));
+        }
+        part();
+        a.update(new Change<>(set, new AddWinsSet.Operation.Add(List.of(Bytes.of("lost")))));
+        b.update(delete());
+        mend();
+
+        assertThat(told(a)).containsExactly("set_aw  (1 MiB) b");
+    }
 }
