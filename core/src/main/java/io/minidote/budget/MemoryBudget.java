@@ -1,5 +1,6 @@
 package io.minidote.budget;
 
+import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -175,6 +176,10 @@ public final class MemoryBudget {
 
     synchronized void count(Holder holder, long bytes) {
         held[holder.ordinal()] += bytes;
+    }
+
+    public synchronized long heldInAll() {
+        return Arrays.stream(held).sum();
     }
 
     /// The bytes in all accounts.

@@ -194,8 +194,13 @@ public final class MemoryGuard {
         var needed = measured.content() + Math.max(free, free / 2 + COPIES * largest);
         var lack = Math.max(needed, measured.heap() - plan.margin() / 2) - ceiling;
         var old = data.old();
-        var forData = room.limit(Claim.MERGE) - measured.content();
-        weightWithRoom = forData >= 0 ? data.weight() : Math.min(weightWithRoom, data.weight());
+        // Caches and background jobs give way to data.
+        var forData =
+                room.limit(Claim.MERGE) - measured.content() + ProcessMemory.BUDGET.heldInAll();
+        // The content tells little beside a reader, so the growth is only slowed then.
+        var hasWaited = isPaused && hasReader() && now - pausedAt >= FUTILE_NANOS;
+        weightWithRoom =
+                forData >= 0 || hasWaited ? data.weight() : Math.min(weightWithRoom, data.weight());
         // The content includes a large update that waits.
         var hasOutgrown =
                 !isFull && data.weight() > weightWithRoom + free / 8 && largest <= free / 2;

@@ -203,4 +203,16 @@ class MemoryGuardTest {
         process(225, 0);
         assertThat(guard.isPaused()).isFalse();
     }
+
+    @Test
+    void aReaderOnlySlowsTheGrowthIntoTheRoomForCopies() {
+        old(0, true);
+        process(215, 0);
+        assertThat(guard.isPaused()).isTrue();
+
+        collectFor(3);
+        process(215, 0);
+        assertThat(guard.isPaused()).isFalse();
+        assertThat(dataLimit).isEqualTo(Long.MAX_VALUE);
+    }
 }
