@@ -120,6 +120,29 @@ public final class PersistentMap<K extends Comparable<K> & Weighed, V extends We
         return find(root, key);
     }
 
+    /// The entry with this map's own object for the key.
+    Optional<Map.Entry<K, V>> entry(K key) {
+        var found = new ArrayList<Map.Entry<K, V>>(1);
+        var _ =
+                walk(
+                        place(key),
+                        1,
+                        (each, value) -> {
+                            if (each.equals(key)) {
+                                found.add(Map.entry(each, value));
+                            }
+                        });
+        return found.isEmpty() ? Optional.empty() : Optional.of(found.getFirst());
+    }
+
+    /// The number of keys whose values differ in the two maps, or that only one of them has.
+    public long differences(PersistentMap<K, V> other) {
+        var count = new long[] {other.size()};
+        forEach((key, value) ->
+                count[0] += other.find(key).map(theirs -> theirs.equals(value) ? -1 : 0).orElse(1));
+        return count[0];
+    }
+
     private static <K extends Comparable<K> & Weighed, V extends Weighed> boolean contains(
             HashTrie.Node<K, V> root, K key) {
         return root.get(key, HashTrie.hash(key), nothing()) != NOTHING;

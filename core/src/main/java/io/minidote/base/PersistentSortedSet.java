@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -103,15 +104,20 @@ public final class PersistentSortedSet<E extends Comparable<E> & Weighed> implem
     }
 
     public boolean contains(E element) {
+        return find(element).isPresent();
+    }
+
+    /// This set's own object for an element.
+    Optional<E> find(E element) {
         var at = tree;
         while (at instanceof Node<E> node) {
             var order = element.compareTo(node.element);
             if (order == 0) {
-                return true;
+                return Optional.of(node.element);
             }
             at = order < 0 ? node.left : node.right;
         }
-        return false;
+        return Optional.empty();
     }
 
     /// The element that has `index` others before it.

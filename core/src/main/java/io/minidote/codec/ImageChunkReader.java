@@ -2,6 +2,7 @@ package io.minidote.codec;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.MalformedBytes;
+import io.minidote.base.SharedBytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.ReplicaNumbers;
@@ -11,8 +12,8 @@ import io.minidote.image.ImageReader;
 import io.minidote.state.Objects;
 import io.minidote.state.Slot;
 import java.util.Arrays;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Reads the chunks of [ImageChunks] in their order.
@@ -25,10 +26,11 @@ final class ImageChunkReader implements Weighed {
     private static final int TRUSTED_PART = 8;
 
     private final LoadedObjects objects;
-    private ImageReader image = new ImageReader();
+    private @Nullable SharedBytes shared;
+    private ImageReader image = new ImageReader(null, this::hasRoom);
 
-    /// May replace an array by an equal one.
-    UnaryOperator<Bytes> sharing = UnaryOperator.identity();
+    LongPredicate fits = _ -> true;
+    boolean lacksRoom;
 
     /// The numbers of the current bucket's records.
     private @Nullable ReplicaNumbers numbers;
@@ -41,6 +43,17 @@ final class ImageChunkReader implements Weighed {
 
     ImageChunkReader(LoadedObjects objects) {
         this.objects = objects;
+    }
+
+    /// Before the first chunk.
+    void share(SharedBytes parts) {
+        shared = parts;
+        endImage();
+    }
+
+    private boolean hasRoom(long bytes) {
+        lacksRoom = !fits.test(bytes);
+        return !lacksRoom;
     }
 
     /// Of the image that is not complete yet.
@@ -91,7 +104,7 @@ final class ImageChunkReader implements Weighed {
         missing -= more;
         if (missing == 0) {
             if (kind == ImageChunks.ARRAY) {
-                image.addArray(sharing.apply(Bytes.owning(part)));
+                image.addArray(Bytes.owning(part));
             } else {
                 image.addPage(Bytes.owning(part));
             }
@@ -135,7 +148,7 @@ final class ImageChunkReader implements Weighed {
 
     private void endImage() {
         image.end();
-        image = new ImageReader();
+        image = new ImageReader(shared, this::hasRoom);
     }
 
     /// The code that builds objects of their leaves also serves each update, and has no checks of

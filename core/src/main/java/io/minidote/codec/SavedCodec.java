@@ -29,6 +29,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /// Encodes a replica's saved state as chunks: one with the general data, then the answers to
@@ -289,8 +290,19 @@ public final class SavedCodec {
 
         /// Shares the leaves of large objects with another reader.
         public Reader sharing(SharedBytes shared) {
-            images.sharing = shared::share;
+            images.share(shared);
             return this;
+        }
+
+        /// Asks for room while the parts of a large object become objects.
+        public Reader within(LongPredicate fits) {
+            images.fits = fits;
+            return this;
+        }
+
+        /// Whether the latest chunk has failed for lack of that room, and is not malformed.
+        public boolean lacksRoom() {
+            return images.lacksRoom;
         }
 
         /// Decodes the next chunk. The value is the number of its answers and objects.

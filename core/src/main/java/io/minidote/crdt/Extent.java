@@ -46,6 +46,12 @@ public record Extent<S>(
         return most < size ? ofValue(state) / size * most : ofValue(state);
     }
 
+    /// The heap for changes in a tree that has an object for each element. A change copies a path,
+    /// but all changes together copy each node once.
+    static long ofChanges(long changes, long size) {
+        return changes * ELEMENT + Math.min(changes * 10 * ELEMENT, (size + changes) * ELEMENT / 2);
+    }
+
     public static long ofCopy(Crdt<?, ?, ?> state) {
         return of(state).copy.applyAsLong(state);
     }

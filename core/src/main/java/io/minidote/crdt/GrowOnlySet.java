@@ -17,6 +17,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -70,7 +71,20 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
 
     @Override
     public GrowOnlySet merge(VectorClock mine, GrowOnlySet other, VectorClock theirs) {
-        return new GrowOnlySet(elements.with(other.elements.list()));
+        return merge(mine, other, theirs, _ -> {});
+    }
+
+    @Override
+    public GrowOnlySet merge(
+            VectorClock mine, GrowOnlySet other, VectorClock theirs, LongConsumer room) {
+        var missing = new ArrayList<Bytes>();
+        other.elements.forEach(element -> {
+            if (!contains(element)) {
+                missing.add(element);
+            }
+        });
+        room.accept(Extent.ofChanges(missing.size(), size()));
+        return new GrowOnlySet(elements.with(missing));
     }
 
     @Override
@@ -119,20 +133,21 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
         @Override
         public void writeImage(GrowOnlySet state, ImageWriter image) {
             image.count(state.size());
-            state.elements.forEach(image::item);
+            state.elements.forEach(image::element);
         }
 
         @Override
         public GrowOnlySet readImage(ImageReader image) {
             var elements = new ArrayList<Bytes>();
             for (var left = image.count(); left > 0; left--) {
-                var element = image.itemBytes();
+                var element = image.element();
                 image.require(
                         elements.isEmpty() || elements.getLast().compareTo(element) < 0,
                         "elements in their order");
                 elements.add(element);
             }
-            return new GrowOnlySet(PersistentSortedSet.of(elements));
+            image.requireRoom((long) elements.size() * Weighed.object(16));
+            return new GrowOnlySet(image.offer(PersistentSortedSet.of(elements)));
         }
 
         @Override

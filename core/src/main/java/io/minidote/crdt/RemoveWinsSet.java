@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /// A set in which a remove wins over a concurrent add.
@@ -138,6 +139,17 @@ public record RemoveWinsSet(
     }
 
     @Override
+    public RemoveWinsSet merge(
+            VectorClock mine, RemoveWinsSet other, VectorClock theirs, LongConsumer room) {
+        room.accept(
+                Extent.ofChanges(
+                        live.dots().differences(other.live.dots())
+                                + removed.differences(other.removed),
+                        (long) size() + removed.size()));
+        return merge(mine, other, theirs);
+    }
+
+    @Override
     public SortedSet<Bytes> value() {
         return live.keys();
     }
@@ -204,7 +216,7 @@ public record RemoveWinsSet(
         public void writeImage(RemoveWinsSet state, ImageWriter image) {
             DotMap.writeImage(state.live, image);
             image.count(state.removed.size());
-            state.removed.forEach((element, dots) -> dots.write(image.item(element)));
+            state.removed.forEach((element, dots) -> dots.write(image.element(element)));
         }
 
         @Override
@@ -214,10 +226,11 @@ public record RemoveWinsSet(
             for (var left = image.count(); left > 0; left--) {
                 state =
                         state.with(
-                                image.itemBytes(),
+                                image.element(),
                                 RemoveWinsDots.NOTHING,
                                 RemoveWinsDots.read(image.rest()));
             }
+            var _ = image.offer(state.removed);
             return state;
         }
 

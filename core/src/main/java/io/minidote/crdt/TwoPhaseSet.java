@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
 /// A set in which a removed element never comes back, and a remove wins over a concurrent add.
@@ -179,6 +180,17 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
     }
 
     @Override
+    public TwoPhaseSet merge(
+            VectorClock mine, TwoPhaseSet other, VectorClock theirs, LongConsumer room) {
+        room.accept(
+                Extent.ofChanges(
+                        live.dots().differences(other.live.dots())
+                                + removed.differences(other.removed),
+                        (long) size() + removed.size()));
+        return merge(mine, other, theirs);
+    }
+
+    @Override
     public SortedSet<Bytes> value() {
         return live.keys();
     }
@@ -232,17 +244,12 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
         public void writeImage(TwoPhaseSet state, ImageWriter image) {
             DotMap.writeImage(state.live, image);
             image.count(state.removed.size());
-            state.removed.forEach((element, _) -> image.item(element));
+            state.removed.forEach((element, _) -> image.element(element));
         }
 
         @Override
         public TwoPhaseSet readImage(ImageReader image) {
-            var live = DotMap.readImage(image);
-            var removed = PersistentMap.<Bytes, Removed>empty().builder();
-            for (var left = image.count(); left > 0; left--) {
-                removed.put(image.itemBytes(), Removed.FOR_EVER);
-            }
-            return new TwoPhaseSet(live, removed.build());
+            return new TwoPhaseSet(DotMap.readImage(image), image.map(_ -> Removed.FOR_EVER));
         }
 
         @Override

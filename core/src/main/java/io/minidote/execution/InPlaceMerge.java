@@ -135,7 +135,11 @@ public final class InPlaceMerge {
             return false;
         }
         MergeRefused.requireRoom(fits, chunk.get().length());
-        var _ = value(reader.accept(chunk.get()));
+        var decoded = reader.within(fits).accept(chunk.get());
+        if (reader.lacksRoom()) {
+            throw MergeRefused.ofRoom();
+        }
+        var _ = value(decoded);
         return true;
     }
 

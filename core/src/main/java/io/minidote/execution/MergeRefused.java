@@ -26,10 +26,14 @@ public final class MergeRefused extends RuntimeException {
     /// Throws unless the process has room for `bytes` more.
     static void requireRoom(LongPredicate fits, long bytes) {
         if (!fits.test(bytes)) {
-            throw new MergeRefused(
-                    Kind.ROOM,
-                    "the process has no memory for the merge; remove data, or raise memory.total");
+            throw ofRoom();
         }
+    }
+
+    static MergeRefused ofRoom() {
+        return new MergeRefused(
+                Kind.ROOM,
+                "the process has no memory for the merge; remove data, or raise memory.total");
     }
 
     public static MergeRefused ofWeight(MemoryLimit limit) {

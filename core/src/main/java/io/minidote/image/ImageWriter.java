@@ -14,6 +14,10 @@ public final class ImageWriter {
     /// Shorter bytes stand in the page.
     private static final int SHORTEST_ARRAY = 128;
 
+    /// The same for elements that are objects. A merge shares an array as soon as it is read, but
+    /// keeps the pages until the image is complete.
+    private static final int SHORTEST_ELEMENT = 48;
+
     /// The receiver of the parts of images.
     public interface Sink {
         void array(Bytes array);
@@ -44,7 +48,11 @@ public final class ImageWriter {
 
     /// Adds bytes of any length to the current item.
     public void bytes(Bytes bytes) {
-        if (bytes.length() < SHORTEST_ARRAY) {
+        bytes(bytes, SHORTEST_ARRAY);
+    }
+
+    private void bytes(Bytes bytes, int shortestArray) {
+        if (bytes.length() < shortestArray) {
             page.writeVarint(bytes.length() + 1L);
             page.writeRaw(bytes);
         } else {
@@ -57,6 +65,13 @@ public final class ImageWriter {
     public CausalWriter item(Bytes first) {
         var out = item();
         bytes(first);
+        return out;
+    }
+
+    /// An item that begins with an element that is an object in memory.
+    public CausalWriter element(Bytes element) {
+        var out = item();
+        bytes(element, SHORTEST_ELEMENT);
         return out;
     }
 

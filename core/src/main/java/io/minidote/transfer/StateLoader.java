@@ -39,7 +39,7 @@ public final class StateLoader {
         memory = open.memory();
         layout = open.layout();
         this.published = published;
-        reader = new SavedCodec.Reader(this::known, layout);
+        reader = new SavedCodec.Reader(this::known, layout).within(layout.fits());
     }
 
     private <S extends Crdt<S, O, E>, O, E> S known(Key<S, O, E> key) {
@@ -70,6 +70,10 @@ public final class StateLoader {
             return Optional.empty();
         }
         if (reader.accept(chunk) instanceof Decoded.Malformed<Integer> malformed) {
+            if (reader.lacksRoom()) {
+                reader = null;
+                return Optional.empty();
+            }
             return failure(
                     Input.FetchFailed.Cause.DAMAGE,
                     "its chunk %d is malformed: %s".formatted(chunks, malformed));

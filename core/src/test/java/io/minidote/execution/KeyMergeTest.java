@@ -18,10 +18,12 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.Pieces.Verb;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.RemoveWinsSet;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.TwoPhaseSet;
@@ -38,11 +40,15 @@ import io.minidote.state.View;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,7 +97,7 @@ class KeyMergeTest {
             return side;
         }
 
-        Side<S, O, E> reloaded(SharedBytes shared) {
+        Queue<Bytes> chunks() {
             var objects = Objects.NONE.builder();
             objects.put(KEY.object(type), state);
             var view =
@@ -118,6 +124,11 @@ class KeyMergeTest {
                             throw new AssertionError("a chunk of an image is short");
                         }
                     });
+            return chunks;
+        }
+
+        Side<S, O, E> reloaded(SharedBytes shared) {
+            var chunks = chunks();
             var keys =
                     new SavedKeys(
                             reader ->
@@ -149,7 +160,10 @@ class KeyMergeTest {
                 ScoredSet.TYPE,
                 RecursiveResetMap.TYPE,
                 Sequence.TYPE,
-                EntryStream.TYPE);
+                EntryStream.TYPE,
+                RemoveWinsSet.TYPE,
+                TwoPhaseSet.TYPE,
+                GrowOnlySet.TYPE);
     }
 
     @ParameterizedTest
@@ -162,7 +176,9 @@ class KeyMergeTest {
         var room = new long[] {common.state.weight() * 5 / 4};
         var merged = here.merge(there, bytes -> (room[0] -= bytes) >= 0);
         assertThat(merged.equals(here.state.merge(here.clock, there.state, there.clock))).isTrue();
-        assertThatThrownBy(() -> here.add("a", 1_500).merge(there, _ -> false))
+        assertThatThrownBy(() ->
+                        here.add("a", type.name().matches("set_(rw|2p|go)") ? 15_000 : 1_500)
+                                .merge(there, _ -> false))
                 .isInstanceOf(MergeRefused.class);
     }
 
@@ -211,5 +227,48 @@ class KeyMergeTest {
         assertThat(threads.getCurrentThreadAllocatedBytes() - before)
                 .isLessThan(250L * set.state.size());
         assertThat(after.removed().size()).isEqualTo(set.state.size());
+    }
+
+    static Stream<DataType<?, ?, ?>> setsOfObjects() {
+        return Stream.of(RemoveWinsSet.TYPE, TwoPhaseSet.TYPE, GrowOnlySet.TYPE);
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Side<S, O, E> ofShortElements(
+            DataType<S, O, E> type) {
+        var elements =
+                IntStream.range(0, 6_000)
+                        .mapToObj(i -> Bytes.of(i + "v".repeat(i % 4 == 0 ? i % 180 : 40)))
+                        .toList();
+        var add = type.pieces().reader().read(Verb.ADD, elements, Pieces.Target.ANY).getFirst();
+        return new Side<>(type, type.empty(), VectorClock.EMPTY).with("a", add);
+    }
+
+    @ParameterizedTest
+    @MethodSource("setsOfObjects")
+    <S extends Crdt<S, O, E>, O, E> void bothSavedVersionsShareTheirShortElements(
+            DataType<S, O, E> type) {
+        var common = ofShortElements(type);
+        var shared = new SharedBytes();
+        var here = common.add("a", 5).reloaded(shared);
+        var there = common.add("b", 5).reloaded(shared);
+
+        var objects = Collections.newSetFromMap(new IdentityHashMap<Object, Boolean>());
+        objects.addAll((Set<?>) here.state.value());
+        objects.addAll((Set<?>) there.state.value());
+        assertThat(objects.size()).isEqualTo(6_010);
+    }
+
+    /// As objects, short elements take several times the memory of their chunks.
+    @ParameterizedTest
+    @MethodSource("setsOfObjects")
+    <S extends Crdt<S, O, E>, O, E> void decodingEndsWhenTheRoomIsGone(DataType<S, O, E> type) {
+        var reader = new SavedCodec.Reader().within(_ -> false);
+
+        assertThat(
+                        ofShortElements(type).chunks().stream()
+                                .map(reader::accept)
+                                .anyMatch(Decoded.Malformed.class::isInstance))
+                .isTrue();
+        assertThat(reader.lacksRoom()).isTrue();
     }
 }

@@ -213,14 +213,10 @@ public record DotMap<K extends Comparable<K> & Weighed>(PersistentMap<K, DotSet>
 
     public static void writeImage(DotMap<Bytes> map, ImageWriter image) {
         image.count(map.size());
-        map.dots.forEach((key, dots) -> image.item(key).writeDots(dots));
+        map.dots.forEach((key, dots) -> image.element(key).writeDots(dots));
     }
 
     public static DotMap<Bytes> readImage(ImageReader image) {
-        var map = PersistentMap.<Bytes, DotSet>empty().builder();
-        for (var left = image.count(); left > 0; left--) {
-            map.put(image.itemBytes(), readSome(image.rest()));
-        }
-        return of(map.build());
+        return of(image.map(DotMap::readSome));
     }
 }
