@@ -19,6 +19,7 @@ import io.minidote.crdt.json.Shortening;
 import io.minidote.json.JsonValue;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -77,16 +78,23 @@ public record JsonDocument(Content content, Shortening shortening)
 
     @Override
     public JsonDocument merge(VectorClock mine, JsonDocument other, VectorClock theirs) {
+        return merge(mine, other, theirs, _ -> {});
+    }
+
+    @Override
+    public JsonDocument merge(
+            VectorClock mine, JsonDocument other, VectorClock theirs, LongConsumer room) {
         // A state from before a stable shortening has other order keys, but no update of its own.
         if (mine.covers(theirs) != theirs.covers(mine)
                 && !content.isEmpty()
                 && !other.content.isEmpty()) {
             return mine.covers(theirs) ? this : other;
         }
+        room.accept(weight() + other.weight());
         var next = shortening.merge(mine, other.shortening, theirs);
         return with(
                 next.map(content, shortening)
-                        .merge(mine, next.map(other.content, other.shortening), theirs),
+                        .merge(mine, next.map(other.content, other.shortening), theirs, room),
                 next);
     }
 

@@ -17,6 +17,7 @@ import io.minidote.json.TextValue;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -180,8 +181,9 @@ public final class Content implements Weighed {
         return whole == null ? tree.isEmpty() : seen.has(whole.dot()) && notes.allDots(seen.has());
     }
 
-    public Content merge(VectorClock mine, Content other, VectorClock theirs) {
-        return of(new Merging(Seen.in(mine), Seen.in(theirs)).merge(node(), other.node(), TOP));
+    public Content merge(VectorClock mine, Content other, VectorClock theirs, LongConsumer room) {
+        return of(
+                new Merging(Seen.in(mine), Seen.in(theirs), room).merge(node(), other.node(), TOP));
     }
 
     Content mapped(KeyMapping mapping) {

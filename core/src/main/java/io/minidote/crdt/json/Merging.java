@@ -2,12 +2,19 @@ package io.minidote.crdt.json;
 
 import io.minidote.clock.Dot;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Merges two states. An entry that only one side has stays unless the other side has seen it.
-record Merging(Seen mine, Seen theirs) {
+///
+/// @param room receives the bytes of the children that don't stay packed
+record Merging(Seen mine, Seen theirs, LongConsumer room) {
+
+    /// The heap of an unpacked child, without its text.
+    private static final long NODE_BYTES = 600;
 
     JsonNode merge(JsonNode here, JsonNode there, @Nullable Dot owner) {
         if (here.isEmpty() || there.isEmpty()) {
@@ -15,8 +22,8 @@ record Merging(Seen mine, Seen theirs) {
                     ? new Removal(mine).all(there, owner)
                     : new Removal(theirs).all(here, owner);
         }
-        var left = here.attached();
-        var right = there.attached();
+        var left = attach(here);
+        var right = attach(there);
         var exists =
                 left.step instanceof PathStep.Element(_, var dot)
                         && (left.exists
@@ -29,20 +36,103 @@ record Merging(Seen mine, Seen theirs) {
                                 merge(left.values, right.values),
                                 left.edits.merge(mine, right.edits, theirs),
                                 owner);
-        var others = new TreeMap<PathStep, JsonNode>();
-        right.allChildren().forEach(child -> others.put(child.step, child));
-        var children = new ArrayList<JsonNode>();
-        for (var child : left.allChildren()) {
-            var other = others.remove(child.step);
-            children.add(
-                    merge(
-                            child,
-                            other == null ? JsonNode.empty(child.step) : other,
-                            merged.ownerOf(child.step)));
+        return hasChildren(left) || hasChildren(right)
+                ? mergeChildren(left, right, merged)
+                : merged;
+    }
+
+    private static boolean hasChildren(JsonNode node) {
+        return !node.children.isEmpty() || node.hidden != null;
+    }
+
+    private JsonNode attach(JsonNode node) {
+        for (var value : node.values) {
+            if (value.parts() != null) {
+                room.accept(NODE_BYTES * (value.parts().count() + node.children.count()));
+            }
         }
-        others.forEach((step, other) ->
-                children.add(merge(JsonNode.empty(step), other, merged.ownerOf(step))));
-        return children.isEmpty() ? merged : merged.withChildren(children);
+        return node.attached();
+    }
+
+    /// Passes the shown children of both sides in their order, and packs the results at once. All
+    /// children as nodes could take a hundred times the memory of their text.
+    private JsonNode mergeChildren(JsonNode left, JsonNode right, JsonNode parent) {
+        var result = new MergedChildren(parent);
+        var lefts = new ChildCursor(left);
+        var rights = new ChildCursor(right);
+        var keepsRuns = showSame(left, parent) && showSame(right, parent);
+        while (lefts.hasNext() || rights.hasNext()) {
+            var run = keepsRuns ? lefts.takeEqualRun(rights) : null;
+            if (run != null) {
+                result.packer.add(run);
+            } else if (lefts.isNotBehind(rights)) {
+                var child = lefts.next();
+                var isBeside = rights.hasNext() && rights.peek().step.equals(child.step);
+                result.add(child, isBeside ? rights.next() : right.child(child.step), child);
+            } else {
+                var child = rights.next();
+                if (left.child(child.step) == null) {
+                    result.add(null, child, child);
+                }
+            }
+        }
+        left.hiddenNodes().forEach(child -> result.add(child, right.child(child.step), child));
+        for (var child : right.hiddenNodes()) {
+            if (left.child(child.step) == null) {
+                result.add(null, child, child);
+            }
+        }
+        return result.build();
+    }
+
+    private static boolean showSame(JsonNode one, JsonNode other) {
+        return one.shown != null
+                && other.shown != null
+                && one.shown.dot().equals(other.shown.dot());
+    }
+
+    private final class MergedChildren {
+
+        private final JsonNode parent;
+        private final Packer packer = new Packer();
+        private final List<JsonNode> hidden = new ArrayList<>();
+
+        /// The shown children that have left their place in the order.
+        private final List<JsonNode> moved = new ArrayList<>();
+
+        MergedChildren(JsonNode parent) {
+            this.parent = parent;
+        }
+
+        /// @param current the one of both whose turn it is
+        void add(@Nullable JsonNode here, @Nullable JsonNode there, JsonNode current) {
+            var step = current.step;
+            var child =
+                    merge(
+                            here == null ? JsonNode.empty(step) : here,
+                            there == null ? JsonNode.empty(step) : there,
+                            parent.ownerOf(step));
+            if (child.shown != null
+                    && current.shown != null
+                    && child.firstKey().equals(current.firstKey())) {
+                if (!child.isPackable()) {
+                    room.accept(NODE_BYTES);
+                }
+                packer.add(child);
+            } else if (!child.isEmpty()) {
+                room.accept(NODE_BYTES);
+                (child.shown == null ? hidden : moved).add(child);
+            }
+        }
+
+        JsonNode build() {
+            hidden.sort(Comparator.comparing(child -> child.step));
+            var node = parent.with(Children.of(packer.pieces()), LeafTree.<Siblings>of(hidden));
+            for (var child : moved) {
+                node = node.updateChild(child.step, (_, _) -> child);
+            }
+            return node;
+        }
     }
 
     private List<Assigned> merge(List<Assigned> here, List<Assigned> there) {
