@@ -12,6 +12,7 @@ import io.minidote.crdt.entries.EntryUndo;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -161,6 +162,11 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     /// The assignments here that concurrent ones hide. Fast if there are none.
     default List<Beaten> beaten() {
         return List.of();
+    }
+
+    /// The same one at a time and in any order, for objects that may have millions.
+    default void forEachBeaten(Consumer<Beaten> action) {
+        beaten().forEach(action);
     }
 
     /// The same for the entry that `effect` has changed, for objects with many entries.

@@ -490,7 +490,11 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
                 merged.add(here.merge(mine, there, theirs, room));
             }
         }
-        room.accept(groups.weight() + other.groups.weight());
+        other.groups.forEach((name, starts) -> {
+            if (groups.contains(name)) {
+                room.accept(creations(name).bytesToMerge(starts));
+            }
+        });
         var all = groups.builder();
         groups.forEach((name, starts) ->
                 put(all, name, starts.merge(mine, other.creations(name), theirs)));

@@ -5,6 +5,7 @@ import io.minidote.base.TreeEditor;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryReader;
+import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,15 @@ final class FieldEditor {
         objects = base.objects().edit();
         shown = base.shown();
         strings = base.strings();
+    }
+
+    /// @param batch in any order; it is sorted
+    static Fields change(
+            Fields fields, List<EntryMap.Merged<Field<?, ?, ?>, Crdt<?, ?, ?>>> batch) {
+        batch.sort((one, another) -> one.key().compareTo(another.key()));
+        var editor = new FieldEditor(fields);
+        batch.forEach(each -> editor.put(each.key(), each.before(), each.after()));
+        return editor.build();
     }
 
     private StringValue string(Bytes of) {

@@ -71,6 +71,13 @@ record FieldResets(Fields base, boolean dropsLives) {
             var rest = base.apply(resets, stamp);
             return rest.change(rest.living(), (_, object) -> withoutSeen(object, stamp));
         }
+        if (base.objects()
+                .keepsMany(stamp, resets.size() + (dropsLives ? base.dues().dues().size() : 0L))) {
+            var rest = base.apply(resets, stamp);
+            return rest.objects()
+                    .changeAll(
+                            (_, object) -> withoutSeen(object, stamp), rest, FieldEditor::change);
+        }
         var applying =
                 resets.stream().filter(reset -> !base.isDeleted(reset.field(), stamp)).toList();
         var others = new ArrayDeque<>(leftBeside(applying, stamp));

@@ -34,6 +34,7 @@ import java.util.Spliterators;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -295,12 +296,7 @@ record Fields(
                                 ? object
                                 : here.merge(field, mine, there, theirs, room),
                 here,
-                (fields, batch) -> {
-                    batch.sort((one, another) -> one.key().compareTo(another.key()));
-                    var merged = new FieldEditor(fields);
-                    batch.forEach(each -> merged.put(each.key(), each.before(), each.after()));
-                    return merged.build();
-                });
+                FieldEditor::change);
     }
 
     private <S extends Crdt<S, O, E>, O, E> S merge(
@@ -326,14 +322,19 @@ record Fields(
         return editor.build();
     }
 
-    /// See [Crdt#beaten()]. Hidden assignments always await stability, so most maps need no search.
     List<Beaten> beaten() {
         var beaten = new ArrayList<Beaten>();
-        if (!awaitsStability().isEmpty()) {
-            objects.forEach((field, object) -> beaten.addAll(in(field, object.beaten())));
-            beaten.sort(Comparator.comparing(Beaten::field));
-        }
+        forEachBeaten(beaten::add);
+        beaten.sort(Comparator.comparing(Beaten::field));
         return beaten;
+    }
+
+    /// Hidden assignments always await stability, so most maps need no search.
+    void forEachBeaten(Consumer<Beaten> action) {
+        if (!awaitsStability().isEmpty()) {
+            objects.forEach((field, object) ->
+                    object.forEachBeaten(each -> action.accept(each.in(field.key()))));
+        }
     }
 
     <S extends Crdt<S, O, E>, O, E> List<Beaten> beaten(Field.Effect<S, O, E> effect) {

@@ -62,6 +62,20 @@ public record GroupCreations(DotFun<StreamGroup> each, StreamGroup combined) imp
         return of(merged);
     }
 
+    /// An estimate of the heap that [#merge] takes.
+    long bytesToMerge(GroupCreations other) {
+        var both = weight() + other.weight();
+        return each instanceof DotFun.Entry<StreamGroup> here
+                        && other.each instanceof DotFun.Entry<StreamGroup> there
+                        && here.dot().equals(there.dot())
+                ? Math.min(
+                        both,
+                        8L
+                                * Extent.ELEMENT
+                                * here.value().pending().differences(there.value().pending()))
+                : both;
+    }
+
     private boolean isOne() {
         return each instanceof DotFun.Entry<StreamGroup>;
     }

@@ -187,6 +187,16 @@ public final class PendingEntries implements Iterable<Pending>, Weighed {
         return editor.build();
     }
 
+    /// The number of ids whose deliveries differ.
+    long differences(PendingEntries other) {
+        long count = other.size();
+        for (var each : this) {
+            var theirs = other.deliveries(each.id());
+            count += theirs.isEmpty() ? 1 : theirs.equals(each.deliveries()) ? -1 : 0;
+        }
+        return count;
+    }
+
     Editor edit() {
         return new Editor();
     }

@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -529,6 +530,11 @@ public record RecursiveResetMap(Fields fields)
     @Override
     public List<Beaten> beaten() {
         return fields.beaten();
+    }
+
+    @Override
+    public void forEachBeaten(Consumer<Beaten> action) {
+        fields.forEachBeaten(action);
     }
 
     @Override

@@ -36,6 +36,12 @@ final class ScoreEditor {
         ranks = base.ranks().edit();
     }
 
+    static ScoredSet changeAll(ScoredSet set, List<EntryMap.Merged<Bytes, MemberScore>> batch) {
+        var editor = new ScoreEditor(set);
+        batch.forEach(each -> editor.put(each.key(), each.before(), each.after()));
+        return editor.build();
+    }
+
     /// See [Crdt#stabilize].
     static ScoredSet stabilize(ScoredSet set, VectorClock stable) {
         if (set.members().isMostlyDue(stable)) {

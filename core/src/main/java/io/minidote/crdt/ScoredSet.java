@@ -31,6 +31,7 @@ import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -467,25 +468,33 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
                     (member, seen) -> editor.change(member, one -> one.reset(seen, stamp)));
             return editor.build();
         }
+        BiFunction<Bytes, MemberScore, MemberScore> rule =
+                (member, score) ->
+                        MemberScore.of(
+                                score.adjusted()
+                                        .reset(increases.getOrDefault(member, List.of()), stamp));
+        if (members.keepsMany(stamp, increased.size())) {
+            return members.changeAll(rule, this, ScoreEditor::changeAll);
+        }
         var rest = new ScoreEditor(EMPTY);
         members.forEachLeftBy(
                 stamp,
-                (member, score) -> {
-                    var left =
-                            score.adjusted()
-                                    .reset(increases.getOrDefault(member, List.of()), stamp);
-                    rest.put(member, MemberScore.NONE, MemberScore.of(left));
-                });
+                (member, score) -> rest.put(member, MemberScore.NONE, rule.apply(member, score)));
         return rest.build();
     }
 
     @Override
     public List<Beaten> beaten() {
         var beaten = new ArrayList<Beaten>();
-        if (!awaitsStability().isEmpty()) {
-            members.forEach((member, _) -> beaten.addAll(beaten(member)));
-        }
+        forEachBeaten(beaten::add);
         return beaten;
+    }
+
+    @Override
+    public void forEachBeaten(Consumer<Beaten> action) {
+        if (!awaitsStability().isEmpty()) {
+            members.forEach((member, _) -> beaten(member).forEach(action));
+        }
     }
 
     @Override
@@ -564,11 +573,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
                 (member, score) ->
                         MemberScore.of(score.adjusted().merge(mine, other.of(member), theirs)),
                 this,
-                (set, batch) -> {
-                    var merged = new ScoreEditor(set);
-                    batch.forEach(each -> merged.put(each.key(), each.before(), each.after()));
-                    return merged.build();
-                });
+                ScoreEditor::changeAll);
     }
 
     /// Each member's score, in the order of scores.

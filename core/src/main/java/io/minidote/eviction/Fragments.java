@@ -3,12 +3,12 @@ package io.minidote.eviction;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
+import io.minidote.crdt.Extent;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
@@ -16,6 +16,8 @@ import java.util.Set;
 /// removal. A state does not tell an eviction from another removal, so a full cache evicts them
 /// all.
 public final class Fragments {
+
+    private static final long LARGE = 1 << 20;
 
     private final Eviction eviction;
     private final VectorClock stable;
@@ -65,8 +67,17 @@ public final class Fragments {
         return one.expiring().stream().anyMatch(type -> differs(one.get(type), other.get(type)));
     }
 
+    /// The values of large objects could fill the heap, so their elements are only counted.
     private static boolean differs(Crdt<?, ?, ?> one, Crdt<?, ?, ?> other) {
-        return !one.equals(other) && !one.value().equals(other.value());
+        if (one.equals(other)) {
+            return false;
+        }
+        var isLarge =
+                Math.max(one.weight(), other.weight()) >= LARGE
+                        && Extent.elements(one) + Extent.elements(other) > 0;
+        return isLarge
+                ? Extent.elements(one) != Extent.elements(other)
+                : !one.value().equals(other.value());
     }
 
     /// The other side may have the concurrent updates already. Then the signs are a lost time to
@@ -82,18 +93,20 @@ public final class Fragments {
         if (!losesLife && before.equals(after)) {
             return false;
         }
-        var left = new ArrayList<StringValue>();
         var isWritten = new boolean[1];
+        var losesField = new boolean[1];
+        var keepsOld = new boolean[1];
         before.forEach(
                 StringValue.TYPE,
                 (name, string) -> {
-                    isWritten[0] |= isRecent(string, mine);
-                    left.add(after.get(new Field<>(name, StringValue.TYPE)));
+                    if (!keepsOld[0]) {
+                        var left = after.get(new Field<>(name, StringValue.TYPE));
+                        isWritten[0] |= isRecent(string, mine);
+                        losesField[0] |= !left.exists();
+                        keepsOld[0] = left.exists() && !isRecent(left, mine);
+                    }
                 });
-        var losesField = left.removeIf(string -> !string.exists());
-        return (losesField || losesLife)
-                && isWritten[0]
-                && left.stream().allMatch(string -> isRecent(string, mine));
+        return (losesField[0] || losesLife) && isWritten[0] && !keepsOld[0];
     }
 
     private boolean isRecent(StringValue string, VectorClock mine) {

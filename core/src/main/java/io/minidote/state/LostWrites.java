@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /// The writes of this replica that lost against concurrent ones.
@@ -133,10 +134,18 @@ public final class LostWrites {
             }
             return;
         }
-        var beaten = after.beaten();
-        if (!beaten.isEmpty()) {
-            note(key, before.beaten(), beaten);
-        }
+        var known = new HashSet<Place>(); // never iterated
+        before.forEachBeaten(each -> {
+            if (isOwn(each.dot())) {
+                known.add(new Place(each.dot(), key, each.field()));
+            }
+        });
+        after.forEachBeaten(each -> {
+            var place = new Place(each.dot(), key, each.field());
+            if (isOwn(each.dot()) && !known.contains(place)) {
+                note(place, each);
+            }
+        });
     }
 
     private void note(Key<?, ?, ?> key, List<Beaten> before, List<Beaten> after) {
@@ -149,18 +158,21 @@ public final class LostWrites {
         for (var beaten : after) {
             var place = new Place(beaten.dot(), key, beaten.field());
             if (isOwn(beaten.dot()) && known.add(place)) {
-                note(
-                        Optional.of(place),
-                        new LostWrite(
-                                key,
-                                beaten.field(),
-                                excerpt(beaten.value()),
-                                Optional.of(beaten.time())
-                                        .filter(time -> !time.equals(HybridTime.ZERO)),
-                                beaten.by().replica(),
-                                beaten.since()));
+                note(place, beaten);
             }
         }
+    }
+
+    private void note(Place place, Beaten beaten) {
+        note(
+                Optional.of(place),
+                new LostWrite(
+                        place.key(),
+                        beaten.field(),
+                        excerpt(beaten.value()),
+                        Optional.of(beaten.time()).filter(time -> !time.equals(HybridTime.ZERO)),
+                        beaten.by().replica(),
+                        beaten.since()));
     }
 
     /// Records the writes that are lost when a winning deletion empties an object. Called before
@@ -195,16 +207,18 @@ public final class LostWrites {
         if (delivered.get().get(self) > seen
                 && state.exists()
                 && hasOwn(type, state, seen)
-                && (state instanceof JsonDocument
-                        || state.beaten().stream().noneMatch(this::isNoted))) {
+                && (state instanceof JsonDocument || !isNoted(state))) {
             deleted(key, field, state, state.assignedAt(self), by, since);
         }
     }
 
     /// An assignment to the whole object that has lost before cannot lose again. But a document may
     /// still show other updates of this replica.
-    private boolean isNoted(Beaten beaten) {
-        return beaten.field().equals(Bytes.EMPTY) && isOwn(beaten.dot());
+    private boolean isNoted(Crdt<?, ?, ?> state) {
+        var isFound = new boolean[1];
+        state.forEachBeaten(
+                each -> isFound[0] |= each.field().equals(Bytes.EMPTY) && isOwn(each.dot()));
+        return isFound[0];
     }
 
     /// Records that a deletion has won over the content of an object, or over a write to it.
@@ -231,8 +245,26 @@ public final class LostWrites {
     private <S extends Crdt<S, O, E>, O, E> boolean hasOwn(
             DataType<S, O, E> type, S state, long seen) {
         var all = delivered.get();
-        return state.incrementedSince(self, seen)
-                || type.empty().merge(all.cutTo(self, seen), state, all).exists();
+        // A type without steps claims room once, whatever remains.
+        var copied = new long[] {-1};
+        LongConsumer room =
+                bytes -> {
+                    copied[0] += copied[0] < 0 ? 1 : bytes;
+                    if (copied[0] > 8 * MIB) {
+                        throw new MuchRemains();
+                    }
+                };
+        try {
+            return state.incrementedSince(self, seen)
+                    || type.empty().merge(all.cutTo(self, seen), state, all, room).exists();
+        } catch (MuchRemains _) {
+            return true;
+        }
+    }
+
+    /// Ends the merge of [#hasOwn] before it has copied a huge object.
+    private static final class MuchRemains extends RuntimeException {
+        private static final long serialVersionUID = 1;
     }
 
     private void note(Optional<Place> place, LostWrite write) {

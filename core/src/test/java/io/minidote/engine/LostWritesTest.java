@@ -290,18 +290,19 @@ class LostWritesTest {
     @Test
     void aLargeObjectIsListedByItsSize() {
         var set = key(AddWinsSet.TYPE);
-        for (var i = 0; i < 100; i++) {
+        a.update(new Change<>(set, new AddWinsSet.Operation.Add(List.of(Bytes.of("seen")))));
+        part();
+        for (var i = 0; i < 800; i++) {
             a.update(
                     new Change<>(
                             set,
                             new AddWinsSet.Operation.Add(
                                     List.of(Bytes.of(i + "v".repeat(11_000))))));
         }
-        part();
-        a.update(new Change<>(set, new AddWinsSet.Operation.Add(List.of(Bytes.of("lost")))));
+
         b.update(delete());
         mend();
 
-        assertThat(told(a)).containsExactly("set_aw  (1 MiB) b");
+        assertThat(told(a)).containsExactly("set_aw  (8 MiB) b");
     }
 }

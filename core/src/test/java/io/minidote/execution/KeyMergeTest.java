@@ -18,7 +18,9 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.Extent;
 import io.minidote.crdt.GrowOnlySet;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.Pieces.Verb;
 import io.minidote.crdt.Prepared;
@@ -26,9 +28,14 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RemoveWinsSet;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
+import io.minidote.crdt.StreamId;
+import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.json.JsonOperation;
 import io.minidote.image.ImageWriter;
+import io.minidote.json.JsonPlace;
+import io.minidote.json.JsonText;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.Location;
@@ -270,5 +277,67 @@ class KeyMergeTest {
                                 .anyMatch(Decoded.Malformed.class::isInstance))
                 .isTrue();
         assertThat(reader.lacksRoom()).isTrue();
+    }
+
+    static Stream<DataType<?, ?, ?>> mapsOfEntries() {
+        return Stream.of(AddWinsSet.TYPE, ScoredSet.TYPE, RecursiveResetMap.TYPE);
+    }
+
+    @ParameterizedTest
+    @MethodSource("mapsOfEntries")
+    @SuppressWarnings("unchecked") // the reset is not refused
+    <S extends Crdt<S, O, E>, O, E> void aResetSharesTheElementsThatItHasNotSeen(
+            DataType<S, O, E> type) {
+        var common = new Side<>(type, type.empty(), VectorClock.EMPTY).add("a", 20);
+        var here = common.add("a", 4_500);
+        var reset = type.reset().orElseThrow();
+        var dot = new Dot(new ReplicaId("b", 1), 1);
+        var effect = ((Prepared.Effect<E>) common.state.prepare(reset, dot.replica())).effect();
+
+        var rest = here.state.apply(effect, new Stamp(dot, dot, common.clock, new HybridTime(21)));
+
+        assertThat(Extent.elements(rest)).isEqualTo(4_500);
+        assertThat(rest.equals(here.merge(common.with("b", reset), _ -> true))).isTrue();
+        assertThat(leafBytes(type, List.of(here.state, rest)))
+                .isLessThan(leafBytes(type, List.of(here.state)) * 11 / 10);
+    }
+
+    @Test
+    void theMergeOfADocumentKeepsItsElementsPacked() {
+        var array = JsonText.of("[" + "1,".repeat(200_000) + "1]");
+        var common =
+                new Side<>(JsonDocument.TYPE, JsonDocument.EMPTY, VectorClock.EMPTY)
+                        .with("a", new JsonOperation.Assign(JsonPlace.ROOT, array));
+        var here = common.with("a", new JsonOperation.Remove(JsonPlace.ROOT.element(7)));
+        var there = common.with("b", new JsonOperation.Remove(JsonPlace.ROOT.element(150_000)));
+        var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        var before = threads.getCurrentThreadAllocatedBytes();
+
+        var merged = here.state.merge(here.clock, there.state, there.clock);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(40 << 20);
+        assertThat(
+                        merged.equals(
+                                there.with("a", new JsonOperation.Remove(JsonPlace.ROOT.element(7)))
+                                        .state))
+                .isTrue();
+    }
+
+    @Test
+    void equalPendingEntriesNeedNoRoom() {
+        var group = Bytes.of("group");
+        var common =
+                large(EntryStream.TYPE)
+                        .with("a", new StreamOperation.CreateGroup(group, StreamId.ZERO))
+                        .with("a", new StreamOperation.Deliver(group, group, 2_000, true));
+        var here = common.add("a", 1);
+        var there = common.add("b", 1);
+        var claimed = new long[1];
+
+        var _ =
+                here.state.merge(
+                        here.clock, there.state, there.clock, bytes -> claimed[0] += bytes);
+
+        assertThat(claimed[0]).isLessThan(10_000);
     }
 }

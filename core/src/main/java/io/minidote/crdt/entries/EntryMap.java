@@ -377,6 +377,32 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         forEachToRead(all, reset.sawAll(all.dots()) ? null : reset, action);
     }
 
+    /// Whether a reset leaves so many entries that it must change this map in batches. A new map of
+    /// them would take several times its memory while it is built.
+    ///
+    /// @param named the number of entries that the reset names
+    public boolean keepsMany(Stamp reset, long named) {
+        if (size() < ResetIndex.FROM) {
+            return false;
+        }
+        var left = new long[] {Math.max(0, countNamed() - named)};
+        if (!reset.sawAll(bound().dots())) {
+            forEachLeftBy(
+                    reset,
+                    (_, value) -> {
+                        var dots = form.dots(value);
+                        left[0] += dots != null && dots.anyMatch(dot -> !reset.saw(dot)) ? 1 : 0;
+                    });
+        }
+        return left[0] >= Math.max(ResetIndex.FROM, size() / 32);
+    }
+
+    /// Changes each value, in batches as [#merge] does.
+    public <T> T changeAll(
+            BiFunction<K, V, V> rule, T start, BiFunction<T, List<Merged<K, V>>, T> apply) {
+        return merge(empty(form), _ -> {}, rule, start, apply);
+    }
+
     /// See [ResetIndex#places].
     private void forEachToRead(EntryBound all, @Nullable Stamp reset, BiConsumer<K, V> action) {
         if (reset == null && all.named() == 0) {

@@ -101,6 +101,9 @@ public final class Members implements Weighed {
 
     /// Silences all dots that a reset has seen, of every member.
     public Members reset(Stamp stamp) {
+        if (entries.keepsMany(stamp, 0)) {
+            return entries.changeAll((_, dots) -> dots.without(stamp::saw), this, Members::with);
+        }
         var rest = EMPTY.entries.edit();
         entries.forEachLeftBy(
                 stamp, (member, dots) -> put(rest, member, DotSet.EMPTY, dots.without(stamp::saw)));
@@ -116,11 +119,13 @@ public final class Members implements Weighed {
                 room,
                 (member, dots) -> dots.merge(mine, other.entries.get(member), theirs),
                 this,
-                (members, batch) -> {
-                    var merged = members.entries.edit();
-                    batch.forEach(each -> put(merged, each.key(), each.before(), each.after()));
-                    return of(merged);
-                });
+                Members::with);
+    }
+
+    private Members with(List<EntryMap.Merged<Bytes, DotSet>> batch) {
+        var editor = entries.edit();
+        batch.forEach(each -> put(editor, each.key(), each.before(), each.after()));
+        return of(editor);
     }
 
     public static Members read(CausalReader in) {
