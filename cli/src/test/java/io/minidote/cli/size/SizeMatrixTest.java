@@ -40,7 +40,7 @@ class SizeMatrixTest {
     /// A regular expression for the names of the wanted cells.
     private static final String CELLS = "minidote.cells";
 
-    /// The name of a node that the shapes fill in equal shares. The largest values don't fit there.
+    /// The name of a node that the shapes fill in equal shares. Values from 1 MiB on don't fit.
     private static final String TOGETHER = "together";
 
     /// The memory of a huge key beside the last shape of the sample. Other shapes get one pipeline.
