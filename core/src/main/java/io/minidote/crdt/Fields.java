@@ -451,7 +451,7 @@ record Fields(
         return objects.tree().iterator(objects::key);
     }
 
-    private Stream<Field<?, ?, ?>> stream() {
+    Stream<Field<?, ?, ?>> stream() {
         return StreamSupport.stream(Spliterators.spliteratorUnknownSize(unsorted(), 0), false);
     }
 

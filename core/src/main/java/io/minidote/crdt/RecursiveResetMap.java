@@ -527,6 +527,11 @@ public record RecursiveResetMap(Fields fields)
         return fields.shown() > 0;
     }
 
+    /// Searches without a copy of the fields.
+    public boolean hasAny(Predicate<Field<?, ?, ?>> wanted) {
+        return fields.stream().anyMatch(wanted);
+    }
+
     @Override
     public List<Beaten> beaten() {
         return fields.beaten();

@@ -3,7 +3,6 @@ package io.minidote.eviction;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
-import io.minidote.crdt.Extent;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
@@ -67,17 +66,11 @@ public final class Fragments {
         return one.expiring().stream().anyMatch(type -> differs(one.get(type), other.get(type)));
     }
 
-    /// The values of large objects could fill the heap, so their elements are only counted.
+    /// The values of large objects could fill the heap, so any change of their states counts.
     private static boolean differs(Crdt<?, ?, ?> one, Crdt<?, ?, ?> other) {
-        if (one.equals(other)) {
-            return false;
-        }
-        var isLarge =
-                Math.max(one.weight(), other.weight()) >= LARGE
-                        && Extent.elements(one) + Extent.elements(other) > 0;
-        return isLarge
-                ? Extent.elements(one) != Extent.elements(other)
-                : !one.value().equals(other.value());
+        return !one.equals(other)
+                && (Math.max(one.weight(), other.weight()) >= LARGE
+                        || !one.value().equals(other.value()));
     }
 
     /// The other side may have the concurrent updates already. Then the signs are a lost time to

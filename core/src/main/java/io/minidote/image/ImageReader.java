@@ -32,10 +32,6 @@ public final class ImageReader implements Weighed {
     private int depth;
     private int begunPages;
 
-    public ImageReader() {
-        this(null, _ -> true);
-    }
-
     /// @param shared has the parts of another version
     /// @param fits whether the process has room for this many more bytes
     public ImageReader(@Nullable SharedBytes shared, LongPredicate fits) {

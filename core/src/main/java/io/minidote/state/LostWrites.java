@@ -9,8 +9,11 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.Stamp;
@@ -244,6 +247,9 @@ public final class LostWrites {
     /// remains if everything else counts as removed.
     private <S extends Crdt<S, O, E>, O, E> boolean hasOwn(
             DataType<S, O, E> type, S state, long seen) {
+        if (state instanceof RecursiveResetMap map) {
+            return map.hasAny(field -> field.type() != Expiry.TYPE && hasOwn(map, field, seen));
+        }
         var all = delivered.get();
         // A type without steps claims room once, whatever remains.
         var copied = new long[] {-1};
@@ -260,6 +266,11 @@ public final class LostWrites {
         } catch (MuchRemains _) {
             return true;
         }
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> boolean hasOwn(
+            RecursiveResetMap map, Field<S, O, E> field, long seen) {
+        return hasOwn(field.type(), map.get(field), seen);
     }
 
     /// Ends the merge of [#hasOwn] before it has copied a huge object.

@@ -305,4 +305,20 @@ class LostWritesTest {
 
         assertThat(told(a)).containsExactly("set_aw  (8 MiB) b");
     }
+
+    @Test
+    void aLargeHashWithoutOwnWritesIsNotListed() {
+        for (var i = 0; i < 900; i++) {
+            b.update(hset("f" + i, "v".repeat(10_000)));
+        }
+        part();
+        a.update(
+                new Change<>(
+                        new Key<>(Bytes.of("0"), Bytes.of("other"), StringValue.TYPE),
+                        new StringValue.Operation.Assign(Bytes.of("v"))));
+        b.update(delete());
+        mend();
+
+        assertThat(told(a)).isEmpty();
+    }
 }

@@ -394,7 +394,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                         left[0] += dots != null && dots.anyMatch(dot -> !reset.saw(dot)) ? 1 : 0;
                     });
         }
-        return left[0] >= Math.max(ResetIndex.FROM, size() / 32);
+        return left[0] >= Math.max(ResetIndex.FROM, size() / 8);
     }
 
     /// Changes each value, in batches as [#merge] does.
