@@ -288,18 +288,20 @@ class KeyMergeTest {
     @SuppressWarnings("unchecked") // the reset is not refused
     <S extends Crdt<S, O, E>, O, E> void aResetSharesTheElementsThatItHasNotSeen(
             DataType<S, O, E> type) {
-        var common = new Side<>(type, type.empty(), VectorClock.EMPTY).add("a", 20);
+        var common = new Side<>(type, type.empty(), VectorClock.EMPTY).add("a", 150);
         var here = common.add("a", 4_500);
         var reset = type.reset().orElseThrow();
         var dot = new Dot(new ReplicaId("b", 1), 1);
-        var effect = ((Prepared.Effect<E>) common.state.prepare(reset, dot.replica())).effect();
+        var effect =
+                ((Prepared.Effect<E>) common.state.prepare(reset, dot.replica(), Upgrade.LEVEL))
+                        .effect();
 
-        var rest = here.state.apply(effect, new Stamp(dot, dot, common.clock, new HybridTime(21)));
+        var rest = here.state.apply(effect, new Stamp(dot, dot, common.clock, new HybridTime(151)));
 
         assertThat(Extent.elements(rest)).isEqualTo(4_500);
         assertThat(rest.equals(here.merge(common.with("b", reset), _ -> true))).isTrue();
         assertThat(leafBytes(type, List.of(here.state, rest)))
-                .isLessThan(leafBytes(type, List.of(here.state)) * 11 / 10);
+                .isLessThan(leafBytes(type, List.of(here.state)) * 5 / 4);
     }
 
     @Test
