@@ -47,7 +47,6 @@ public final class NodeProcess {
                     "-XX:-",
                     "-XX:AOTCache=",
                     "-XX:MaxGCPauseMillis=",
-                    "-XX:CICompilerCount=",
                     "-XX:G1",
                     "-XX:NewSize=",
                     "-XX:MaxNewSize=",

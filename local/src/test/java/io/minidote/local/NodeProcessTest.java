@@ -30,7 +30,6 @@ class NodeProcessTest {
                         "-XX:OnOutOfMemoryError=",
                         "-XX:ActiveProcessorCount=",
                         "-XX:MaxRAM=",
-                        "-XX:TieredStopAtLevel=",
                         "-XX:MaxDirectMemorySize=",
                         "-XX:AOTCacheOutput=");
     }
