@@ -251,7 +251,7 @@ public final class LostWrites {
             return map.hasAny(field -> field.type() != Expiry.TYPE && hasOwn(map, field, seen));
         }
         var all = delivered.get();
-        // A type without steps claims room once, whatever remains.
+        // A type without steps claims room once, even for an empty result.
         var copied = new long[] {-1};
         LongConsumer room =
                 bytes -> {
