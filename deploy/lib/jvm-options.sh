@@ -64,9 +64,9 @@ read_jvm_options() {
                             versions=1
                             [[ " $2 " != *" $word "* ]] || matches=1
                             ;;
-                        node | tool | G1 | Linux | huge-pages) [[ " $2 " == *" $word "* ]] || applies=0 ;;
+                        node | tool | G1 | Linux | few-compilers | huge-pages) [[ " $2 " == *" $word "* ]] || applies=0 ;;
                         *)
-                            say "minidote: $1:$number: '$word' is no condition; expected a version, node, tool, G1, Linux or huge-pages"
+                            say "minidote: $1:$number: '$word' is no condition; expected a version, node, tool, G1, Linux, few-compilers or huge-pages"
                             exit 2
                             ;;
                     esac

@@ -212,4 +212,20 @@ class JvmOptionsTest {
         Files.createDirectories(file.getParent());
         Files.writeString(file, text + "\n");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "serve, 2, 1g, true",
+        "serve, 16, 1g, false",
+        "serve, 2, 512m, false",
+        "serve, 2, 1g -XX:TieredStopAtLevel=1, false",
+        "status, 2, 1g, false"
+    })
+    void nodeWithFewProcessorsGetsMoreCompilers(
+            String command, int processors, String memory, boolean getsMore) throws Exception {
+        var launch =
+                "MINIDOTE_JAVA_OPTS='-XX:ActiveProcessorCount=%d -XX:MaxRAM=%s' bin/minidote %s"
+                        .formatted(processors, memory, command);
+        assertThat(arguments("25", launch).contains("-XX:CICompilerCount=")).isEqualTo(getsMore);
+    }
 }
