@@ -17,6 +17,10 @@ final class HeapRoom {
     /// The heap shrinks this number of looks later, when the end of a load no longer counts.
     static final int SETTLING = 6;
 
+    /// A small heap keeps its size for this number of further looks. Shrinking and growing again
+    /// take about ten markings, and slow the next burst of requests.
+    static final int KEEPING = 6 * LOOKS;
+
     static final long LEAST_ROOM = 8 << 20;
 
     /// With less in these looks, a node counts as idle.
@@ -95,6 +99,7 @@ final class HeapRoom {
     private long live = Long.MAX_VALUE;
 
     private int looksUntilShrinking = LOOKS;
+    private int looksToKeep;
 
     /// The size at which the heap last refused to grow, as it does at `-Xmx`.
     private long largest;
@@ -155,8 +160,8 @@ final class HeapRoom {
                 heap.pausedMillis() - pausedMillis);
         allocated = total;
         lookedAt = millis;
-        young = generation.size(Math.min(live, heap.content()) + heap.outside());
-        var recent = generation.recent();
+        var recent = measureLoad();
+
         var wasBusy = isBusy;
         isBusy = recent >= young;
         looksUntilShrinking = wasBusy && !isBusy ? SETTLING : Math.max(0, looksUntilShrinking - 1);
@@ -177,6 +182,19 @@ final class HeapRoom {
         // The collections of this method are no cost of the load.
         collections = heap.collections();
         pausedMillis = heap.pausedMillis();
+    }
+
+    /// Chooses the young generation, and returns the allocated bytes that need room.
+    private long measureLoad() {
+        var wanted = generation.size(Math.min(live, heap.content()) + heap.outside());
+        var recent = generation.recent();
+        looksToKeep =
+                recent >= wanted ? KEEPING : heap.size() > SMALL ? 0 : Math.max(0, looksToKeep - 1);
+        if (recent < wanted && looksToKeep > 0) {
+            return heap.size();
+        }
+        young = wanted;
+        return recent;
     }
 
     /// Whether G1 has begun a long marking. A requested one would follow it, and cancel the

@@ -108,6 +108,19 @@ class HeapRoomTest {
     }
 
     @Test
+    void smallHeapStaysBetweenBurstsAndShrinksAfterTheLastOne() throws InterruptedException {
+        pauseMillis = 2;
+        for (var burst = 0; burst < 3; burst++) {
+            look(20, BUSY);
+            look(HeapRoom.KEEPING, 0);
+        }
+        assertThat(heap.markings).isZero();
+
+        look(HeapRoom.LOOKS + HeapRoom.SETTLING, 0);
+        assertThat(heap.size - heap.live).isLessThan(2 * HeapRoom.LEAST_ROOM);
+    }
+
+    @Test
     void busyNodeWithShortPausesStaysSmallDespiteSomeLongOnes() throws InterruptedException {
         for (var i = 0; i < 1_000; i++) {
             pauseMillis = i % 5 == 0 ? 500 : 2;
