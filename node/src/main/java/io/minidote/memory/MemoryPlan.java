@@ -42,12 +42,19 @@ public record MemoryPlan(long total, long base, long data) {
             return new MemoryPlan(total, heap, half(heap));
         }
         var base = Math.min(heap, total / 2);
-        // Data in the heap needs as much again for the garbage collector.
-        var data = Math.clamp(total / 2 - 384 * MIB, total / 4, Math.ceilDiv(2 * total, 5));
+        // The JVM and the copies of large values take a greater part of a small total.
+        var left = Math.max(total / 2 - 384 * MIB, total - 1536 * MIB);
+        var data = Math.clamp(left, total / 4, Math.ceilDiv(3 * total, 5));
         return new MemoryPlan(
                 total,
                 base,
                 Math.min(Math.ceilDiv(data, MIB) * MIB, isElastic ? heap - base / 8 : half(heap)));
+    }
+
+    /// The default of `memory.max` beside an operator's `memory.reserve`. Both must fit into the
+    /// heap.
+    public long dataBeside(long reserve, long heap) {
+        return Math.min(data, Math.max(half(base), heap - reserve));
     }
 
     /// Rounded as the share `50 %` is.

@@ -13,10 +13,7 @@ final class TotalLimits {
     /// The value of such a setting; empty if its own default holds.
     static Optional<Object> follow(Configuration configuration, Setting<?> setting) {
         if (setting == Setting.MEMORY_MAX) {
-            var plan = configuration.memoryPlan();
-            return plan.data() == Setting.MEMORY_MAX.byDefault().bytes(plan.base())
-                    ? Optional.empty()
-                    : Optional.of(new Amount.Fixed(plan.data()));
+            return data(configuration, configuration.memoryPlan());
         } else if (setting == Setting.LIMIT_OLD_VERSIONS) {
             return oldVersions(configuration, configuration.memoryPlan());
         } else if (setting == Setting.LIMIT_QUEUE_BYTES) {
@@ -25,6 +22,14 @@ final class TotalLimits {
             return queue(configuration, Setting.LIMIT_INBOX, 16);
         }
         return Optional.empty();
+    }
+
+    private static Optional<Object> data(Configuration configuration, MemoryPlan plan) {
+        var reserve = configuration.get(Setting.MEMORY_RESERVE).bytes(plan.base());
+        var data = plan.dataBeside(reserve, Runtime.getRuntime().maxMemory());
+        return data == Setting.MEMORY_MAX.byDefault().bytes(plan.base())
+                ? Optional.empty()
+                : Optional.of(new Amount.Fixed(data));
     }
 
     /// Transactions end before their old versions make updates wait.

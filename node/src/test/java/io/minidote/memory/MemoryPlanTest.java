@@ -17,14 +17,15 @@ class MemoryPlanTest {
         "512, 128",
         "1024, 256",
         "2048, 640",
-        "3900, 1560",
-        "4096, 1639",
-        "65536, 26215"
+        "3072, 1536",
+        "3900, 2340",
+        "4096, 2458",
+        "65536, 39322"
     })
     void dataFollowsTheTotal(long total, long data) {
-        var plan = MemoryPlan.of(OptionalLong.empty(), total << 20, total << 19, true);
+        var plan = MemoryPlan.of(OptionalLong.empty(), total << 20, 3 * total << 18, true);
         assertThat(plan.data()).isEqualTo(data << 20);
-        assertThat(2 * plan.data() + MemoryPlan.jvm(0)).isLessThan(plan.aim());
+        assertThat(plan.data() * 4 / 3 + MemoryPlan.jvm(plan.total())).isLessThan(plan.aim());
     }
 
     @Test
@@ -45,5 +46,12 @@ class MemoryPlanTest {
     void totalIsNotMoreThanTheMachineHas() {
         assertThat(MemoryPlan.of(OptionalLong.of(8 * GIB), 2 * GIB, GIB, true).total())
                 .isEqualTo(2 * GIB);
+    }
+
+    @Test
+    void dataGivesWayToALargeReserve() {
+        var plan = MemoryPlan.of(OptionalLong.empty(), 10 * GIB, 8 * GIB, true);
+        assertThat(plan.dataBeside(GIB, 8 * GIB)).isEqualTo(6 * GIB);
+        assertThat(plan.dataBeside(3 * GIB, 8 * GIB)).isEqualTo(5 * GIB);
     }
 }

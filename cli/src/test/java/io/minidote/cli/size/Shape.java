@@ -188,7 +188,9 @@ record Shape(DataType<?, ?, ?> type, Keys keys, int valueBytes, boolean expires)
             shapes.add(new Shape(type, Keys.MIDDLING, 100, true));
         } else if (kind == Kind.VALUE) {
             shapes.add(new Shape(type, Keys.TINY, LARGEST, false));
+            shapes.add(new Shape(type, Keys.TINY, 1_500, true));
             shapes.add(new Shape(type, Keys.TINY, 600_000, true));
+
             shapes.add(new Shape(type, Keys.TINY, WASTEFUL, false));
         }
         shapes.add(new Shape(type, Keys.TINY, 10, false));

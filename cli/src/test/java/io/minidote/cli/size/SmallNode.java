@@ -23,10 +23,13 @@ import java.util.stream.Stream;
 /// A server with limited memory, through all its starts.
 final class SmallNode {
 
-    static final Duration PATIENCE = Duration.ofMinutes(5);
+    /// A large node has nineteen times the data of a small one.
+    static final Duration PATIENCE =
+            Duration.ofMinutes(
+                    "large".equalsIgnoreCase(System.getProperty("minidote.size")) ? 20 : 5);
 
     private static final long LARGE_DATA =
-            (4L << 30) / 100 * Integer.getInteger("minidote.share", 40);
+            (4L << 30) / 100 * Integer.getInteger("minidote.share", 60);
 
     enum Size {
         /// The default `memory.max`.
