@@ -153,4 +153,20 @@ class TracesTest {
         }
         assertThat(sparse).isBetween(10, 55);
     }
+
+    @Test
+    void contestedFieldsAreNoTracesAndGetNoSecondTree() {
+        for (var i = 0; i < 500; i++) {
+            var seen = clock;
+            write(A, i, false);
+            var both = clock;
+            clock = seen;
+            write(B, i, false);
+            clock = clock.join(both);
+        }
+        for (var entries : List.of(map.fields().objects(), set.members())) {
+            assertThat(entries.awaiting(clock)).hasSize(500);
+            assertThat(entries.living() == entries.tree()).isTrue();
+        }
+    }
 }

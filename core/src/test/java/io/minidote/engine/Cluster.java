@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import java.util.function.LongPredicate;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
@@ -329,7 +330,7 @@ final class Cluster {
                                         merge.plan(),
                                         source,
                                         layout,
-                                        _ -> fitsByKeys || !source.readsOwn)
+                                        bytes -> fitsInPlace.test(bytes) && (fitsByKeys || !source.readsOwn))
                                 .run();
                 adopt(result.state());
                 replays.add(result.isReplayed());
@@ -456,6 +457,9 @@ final class Cluster {
 
     /// Whether a merge in place has room to read both states.
     boolean fitsByKeys = true;
+
+    /// The room for each step of a merge in place.
+    LongPredicate fitsInPlace = _ -> true;
 
     /// Runs before a merge continues.
     Runnable betweenSlices = () -> {};

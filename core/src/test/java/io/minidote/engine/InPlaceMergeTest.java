@@ -1,5 +1,7 @@
 package io.minidote.engine;
 
+import java.util.stream.IntStream;
+import io.minidote.crdt.GrowOnlySet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -226,5 +228,31 @@ class InPlaceMergeTest extends TransferScenario {
         a.restartAs(new ReplicaId("a", 77));
         healFor(20);
         assertThat(b.replays).isNotEmpty();
+    }
+
+    /// The chunks of the set fit, but its elements as objects don't.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLackOfRoomWithinAnObjectIsNoDamage(boolean fitsInPlace) {
+        LongPredicate onlyChunks = bytes -> bytes < 2 << 20;
+        cluster.layout = Layout.TINY.within(onlyChunks);
+        cluster.fitsInPlace = onlyChunks.or(_ -> fitsInPlace);
+        b.restart();
+        cluster.settle();
+        cluster.cut("a", "b");
+        var elements = IntStream.range(0, 6_000).mapToObj(i -> Bytes.of(i + "v".repeat(40))).toList();
+        a.update(new Change<>(new Key<>(BUCKET, BUCKET, GrowOnlySet.TYPE), new GrowOnlySet.Operation.Add(elements)));
+        a.prune();
+
+        healFor(10);
+
+        assertThat(b.notes).noneMatch(note -> note.contains("malformed"));
+        if (fitsInPlace) {
+            assertThat(b.replays).containsExactly(true);
+            assertBothHave(1);
+        } else {
+            assertThat(b.replays).isEmpty();
+            assertThat(b.replica.status().progress()).contains("raise memory.total");
+        }
     }
 }

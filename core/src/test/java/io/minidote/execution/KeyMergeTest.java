@@ -342,4 +342,43 @@ class KeyMergeTest {
 
         assertThat(claimed[0]).isLessThan(10_000);
     }
+
+    private static JsonOperation replacement(int element) {
+        return new JsonOperation.Assign(
+                JsonPlace.ROOT, JsonText.of("{\"all\":[" + (element + ",").repeat(50_000) + "1]}"));
+    }
+
+    @Test
+    void aDocumentThatBothSidesHaveReplacedMergesAsText() {
+        var common = new Side<>(JsonDocument.TYPE, JsonDocument.EMPTY, VectorClock.EMPTY).with("a", replacement(1));
+        var here = common.with("a", replacement(2));
+        var there = common.with("b", replacement(3));
+        var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+
+        var both = new Side<>(common.type, here.merge(there, _ -> false), here.clock.join(there.clock));
+
+        assertThat(both.state.value()).isEqualTo(there.state.value());
+        assertThat(both.state.weight()).isLessThan(3 * common.state.weight());
+        var saved = both.reloaded(new SharedBytes());
+        for (var side : List.of(here, there, both)) {
+            var later = new Side<>(side.type, side.state, side.clock.with(new ReplicaId("c", 1), 1));
+            var before = threads.getCurrentThreadAllocatedBytes();
+            assertThat(later.merge(saved, _ -> false).equals(both.state)).isTrue();
+            assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(5 << 20);
+        }
+    }
+
+    /// A replaced document that was also edited loses element by element.
+    @Test
+    void theMergeOfADocumentIsRefusedWithoutRoomForItsHiddenElements() {
+        var empty = new Side<>(JsonDocument.TYPE, JsonDocument.EMPTY, VectorClock.EMPTY);
+        var array = new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of("[" + "1,".repeat(5_000) + "1]"));
+        var edit = new JsonOperation.Assign(JsonPlace.ROOT.element(0), JsonText.of("2"));
+        var here = empty.with("a", array).with("a", edit);
+        var there = empty.with("b", array).with("b", edit);
+
+        assertThatThrownBy(() -> here.merge(there, _ -> false))
+                .isInstanceOfSatisfying(MergeRefused.class, it -> assertThat(it.kind()).isEqualTo(MergeRefused.Kind.ROOM));
+        assertThat(here.merge(there, _ -> true).value()).isEqualTo(there.state.value());
+    }
 }

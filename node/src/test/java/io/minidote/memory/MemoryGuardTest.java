@@ -215,4 +215,20 @@ class MemoryGuardTest {
         assertThat(guard.isPaused()).isFalse();
         assertThat(dataLimit).isEqualTo(Long.MAX_VALUE);
     }
+
+    @Test
+    void cachesDoNotStopTheGrowthOfTheData() {
+        var cache = ProcessMemory.BUDGET.open(MemoryBudget.Holder.SCRIPTS, Long.MAX_VALUE);
+        try {
+            cache.add(30 << 20);
+            old(0, false);
+            process(215, 0);
+            assertThat(guard.isPaused()).isFalse();
+        } finally {
+            cache.clear();
+        }
+        guard.reportData(new MemoryGuard.Data(120 << 20, 0, 0, 0, false), now);
+        process(215, 0);
+        assertThat(guard.isPaused()).isTrue();
+    }
 }
