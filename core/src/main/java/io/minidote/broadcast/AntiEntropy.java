@@ -67,7 +67,7 @@ public final class AntiEntropy {
 
     private final ReplicaId self;
     private final ExchangeLimits limits;
-    private final Handovers handovers;
+    private final SentBounds sentBounds;
     private final Transit transit;
     private final Out out;
     private final Puller puller;
@@ -89,14 +89,14 @@ public final class AntiEntropy {
             ReplicaId self,
             long persisted,
             ExchangeLimits limits,
-            Handovers handovers,
+            SentBounds sentBounds,
             Transit transit,
             Predicate<ReplicaId> waits,
             Out out) {
         this.self = self;
         this.persisted = persisted;
         this.limits = limits;
-        this.handovers = handovers;
+        this.sentBounds = sentBounds;
         this.transit = transit;
         this.out = out;
         puller = new Puller(self, peers, transit, waits, out);
@@ -161,7 +161,7 @@ public final class AntiEntropy {
             puller.removed();
             transit.remove(replica.name());
         }
-        handovers.remove(replica);
+        sentBounds.remove(replica);
         puller.cancel(replica);
     }
 
@@ -299,7 +299,7 @@ public final class AntiEntropy {
         if (pull.origin().equals(self) && peer.clock.isPresent() && pull.from() > peer.has(self)) {
             pushFrom(peer, pull.from());
         } else if (!isOnItsWay(peer, pull)
-                && handovers.mayGive(from)
+                && sentBounds.mayGive(from)
                 && peer.pulls.size() < MOST_PULLS
                 && peer.pulls.add(pull.origin())) {
             out.fetch(
@@ -351,7 +351,7 @@ public final class AntiEntropy {
         if (fetch.pulled()) {
             peer.pulls.remove(fetch.origin());
         }
-        if (!handovers.mayGive(peer.id)) {
+        if (!sentBounds.mayGive(peer.id)) {
             peer.fetching &= fetch.pulled(); // it was silent meanwhile, and will ask again
         } else if (frames.isEmpty() && fetch.from() < wholeFrom) {
             pruned(peer, fetch, wholeFrom);
@@ -417,7 +417,7 @@ public final class AntiEntropy {
                 && !peer.fetching
                 && (!peer.connected
                         || peer.clock.isEmpty()
-                        || peer.sent >= persisted && handovers.mayGive(peer.id));
+                        || peer.sent >= persisted && sentBounds.mayGive(peer.id));
     }
 
     /// Probes the peers whose acknowledgements are late, and requests missing transactions.
@@ -442,7 +442,7 @@ public final class AntiEntropy {
                 || peer.clock.isEmpty()
                 || peer.fetching
                 || peer.sent >= persisted
-                || !handovers.mayGive(peer.id)) {
+                || !sentBounds.mayGive(peer.id)) {
             return;
         }
         var batch = new ArrayList<Frame>();
@@ -483,7 +483,7 @@ public final class AntiEntropy {
 
     private void sendAll(PeerExchange peer, Collection<Frame> frames, boolean brief) {
         for (var portion : portions(frames)) {
-            handovers.gave(peer.id, self, portion.getLast().last());
+            sentBounds.gave(peer.id, self, portion.getLast().last());
             out.send(
                     peer.id.name(),
                     brief
@@ -494,7 +494,7 @@ public final class AntiEntropy {
 
     private void sendAnswer(PeerExchange peer, ReplicaId origin, Collection<Frame> frames) {
         var portions = portions(frames);
-        portions.forEach(portion -> handovers.gave(peer.id, origin, portion.getLast().last()));
+        portions.forEach(portion -> sentBounds.gave(peer.id, origin, portion.getLast().last()));
         if (!portions.isEmpty()) {
             peer.answers.put(
                     origin,

@@ -52,7 +52,7 @@ import java.util.stream.LongStream;
 ///
 /// _While members are silent_, the reachable ones remove keys that the silent ones can't know. Each
 /// reports which replicas it hears, and the most that all others can have from it
-/// ([io.minidote.broadcast.Handovers]). If no silent member is heard, a key is removed when
+/// ([io.minidote.broadcast.SentBounds]). If no silent member is heard, a key is removed when
 ///
 /// - the time in each of these reports has passed its expiry, and all of them have all extensions
 ///   of its life, and

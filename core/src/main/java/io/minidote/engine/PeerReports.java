@@ -214,8 +214,8 @@ final class PeerReports {
     private Stability.Contacts tellContacts() {
         var heard = context.removalDecision.hears();
         var time = context.published().time();
-        context.handovers().told(heard, time);
-        return new Stability.Contacts(time, heard, context.handovers().given(heard));
+        context.sentBounds().told(heard, time);
+        return new Stability.Contacts(time, heard, context.sentBounds().given(heard));
     }
 
     /// @param reached the time of the receiver that this replica confirms
@@ -235,7 +235,7 @@ final class PeerReports {
     /// Whether updates may be sent to a replica. One that was silent must first confirm the time,
     /// and is asked to.
     boolean mayGive(ReplicaId replica) {
-        if (context.handovers().mayGive(replica)) {
+        if (context.sentBounds().mayGive(replica)) {
             asked.remove(replica);
             return true;
         }
@@ -254,7 +254,7 @@ final class PeerReports {
     /// Handles a report of the replicas that a peer hears.
     void received(ReplicaId from, PeerMessage.Contacts contacts) {
         context.hybridClock.follow(contacts.time(), context.machineClocks.now());
-        context.handovers().reached(from, contacts.time().max(contacts.reached()));
+        context.sentBounds().reached(from, contacts.time().max(contacts.reached()));
         if (contacts.asks()) {
             send(from, contacts.time(), false);
         }
@@ -338,7 +338,7 @@ final class PeerReports {
         }
         context.removalDecision.told(from, report.hears(), membership);
         context.meet(from, report.clock());
-        context.handovers().reached(from, report.time());
+        context.sentBounds().reached(from, report.time());
         context.antiEntropy().acknowledged(from, report);
         if (context.membership().contains(from)) {
             context.stability.report(

@@ -580,7 +580,7 @@ public final class Replica {
         if (context.donor.isWanted()) {
             context.donor
                     .wanting()
-                    .forEach(to -> context.handovers().gave(to, context.delivered()));
+                    .forEach(to -> context.sentBounds().gave(to, context.delivered()));
             context.donor.begin(context.saved());
         }
         mergeHandler.advancePause();

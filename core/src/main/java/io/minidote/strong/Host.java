@@ -199,7 +199,7 @@ public final class Host {
 
     /// Sends delivered transactions of the group once they are on disk.
     void push(ReplicaId to, List<Frame> frames) {
-        if (!context.handovers().mayGive(to)) {
+        if (!context.sentBounds().mayGive(to)) {
             return;
         }
         sendPersisted(to, updates(frames));

@@ -56,7 +56,7 @@ class AntiEntropyTest {
                 SELF,
                 0,
                 limits,
-                new Handovers(VectorClock.EMPTY, _ -> true),
+                new SentBounds(VectorClock.EMPTY, _ -> true),
                 transit,
                 waiting::contains,
                 new AntiEntropy.Out() {

@@ -8,7 +8,7 @@ import io.minidote.broadcast.CausalBroadcast;
 import io.minidote.broadcast.DirectDependencies;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
-import io.minidote.broadcast.Handovers;
+import io.minidote.broadcast.SentBounds;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.PeerMessage;
@@ -84,7 +84,7 @@ public final class ReplicaContext {
     /// Both are made after the replay.
     private Optional<AntiEntropy> antiEntropy = Optional.empty();
 
-    private Optional<Handovers> handovers = Optional.empty();
+    private Optional<SentBounds> sentBounds = Optional.empty();
 
     /// The phase in the published view: a founding or join counts once it is on disk.
     public Phase phase = Phase.EMPTY;
@@ -212,14 +212,14 @@ public final class ReplicaContext {
         outbox.begin(view());
         watches.published(published(), outbox::emit);
         phase = phaseOf(published().membership());
-        handovers = Optional.of(new Handovers(published().clock(), this::accepts, this::compares));
+        sentBounds = Optional.of(new SentBounds(published().clock(), this::accepts, this::compares));
         antiEntropy =
                 Optional.of(
                         new AntiEntropy(
                                 self,
                                 published().clock().get(self),
                                 settings.limits(),
-                                handovers(),
+                                sentBounds(),
                                 transit,
                                 waits,
                                 new PeerOutput()));
@@ -260,8 +260,8 @@ public final class ReplicaContext {
                                         && clock.get(origin) > delivered().get(origin));
     }
 
-    public Handovers handovers() {
-        return handovers.orElseThrow();
+    public SentBounds sentBounds() {
+        return sentBounds.orElseThrow();
     }
 
     // --- the data

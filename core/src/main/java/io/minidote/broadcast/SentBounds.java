@@ -8,14 +8,14 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/// Bounds on what other replicas can know from this one: the events that it has handed to the link
-/// for each of them, received or not.
+/// Upper bounds on the events that other replicas can have from this one: those that it has sent to
+/// each of them, received or not.
 ///
-/// The bound for silent replicas is told to the members that are reachable, with a time. Those may
-/// then take away what has expired by that time and lies beyond the bound, although a silent
-/// replica has confirmed nothing. So this replica gives it nothing more before it has confirmed
-/// that its time has come to that one: it must not see alive what others have taken away.
-public final class Handovers {
+/// The reachable members are told the bound for the silent replicas, with a time. They may then
+/// remove content that has expired by that time and lies beyond the bound. So this replica sends a
+/// silent replica nothing more until that replica confirms the time. Otherwise it could show content
+/// that the members have removed.
+public final class SentBounds {
 
     private static final class Peer {
         /// The last counter given of each origin.
@@ -55,14 +55,14 @@ public final class Handovers {
     /// @param before what this replica had when it started: it may have given that to any other
     /// @param confirms whether a replica can confirm a time: one of an earlier release cannot
     /// @param waits whether a replica is given nothing yet for another reason
-    public Handovers(
+    public SentBounds(
             VectorClock before, Predicate<ReplicaId> confirms, Predicate<ReplicaId> waits) {
         others = before;
         this.confirms = confirms;
         this.waits = waits;
     }
 
-    Handovers(VectorClock before, Predicate<ReplicaId> confirms) {
+    SentBounds(VectorClock before, Predicate<ReplicaId> confirms) {
         this(before, confirms, _ -> false);
     }
 
