@@ -47,12 +47,12 @@ record FieldResets(Fields base, boolean dropsLives) {
 
     /// The resets of the fields that [#clear] would not empty without one, in ascending order.
     List<Field.Effect<?, ?, ?>> prepareClear(ReplicaId self) {
-        if (dropsLives && base.objects().countNamed() == base.dues().dues().size()) {
+        if (dropsLives && base.objects().resets().countNamed() == base.dues().dues().size()) {
             return List.of();
         }
         var resets = new ArrayList<Field.Effect<?, ?, ?>>();
         base.objects()
-                .forEachNamed((field, object) -> {
+                .resets().forEachNamed((field, object) -> {
                     if (!dropsLives || field.type() != Expiry.TYPE) {
                         addReset(field, object, self, resets);
                     }
@@ -72,10 +72,10 @@ record FieldResets(Fields base, boolean dropsLives) {
             return rest.change(rest.living(), (_, object) -> withoutSeen(object, stamp));
         }
         if (base.objects()
-                .keepsMany(stamp, resets.size() + (dropsLives ? base.dues().dues().size() : 0L))) {
+                .resets().keepsMany(stamp, resets.size() + (dropsLives ? base.dues().dues().size() : 0L))) {
             var rest = base.apply(resets, stamp);
             return rest.objects()
-                    .changeAll(
+                    .resets().changeAll(
                             (_, object) -> withoutSeen(object, stamp), rest, FieldEditor::change);
         }
         var applying =
@@ -102,7 +102,7 @@ record FieldResets(Fields base, boolean dropsLives) {
         var named = resets.stream().<Field<?, ?, ?>>map(Field.Effect::field).toList();
         var left = new ArrayList<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>>();
         base.objects()
-                .forEachLeftBy(
+                .resets().forEachLeftBy(
                         stamp,
                         (field, object) -> {
                             var rest = withoutSeen(object, stamp);

@@ -340,12 +340,12 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public boolean scansToReset(int level) {
-        return level < 2 || fields.objects().needsNames();
+        return level < 2 || fields.objects().resets().needsNames();
     }
 
     @Override
     public long namedByReset() {
-        return fields.objects().countNamed();
+        return fields.objects().resets().countNamed();
     }
 
     /// The part of [#namedByReset] that [Operation.ResetWithLives] does not name.

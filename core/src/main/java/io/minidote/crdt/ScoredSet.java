@@ -354,12 +354,12 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public boolean scansToReset(int level) {
-        return members.needsNames();
+        return members.resets().needsNames();
     }
 
     @Override
     public long namedByReset() {
-        return members.countNamed();
+        return members.resets().countNamed();
     }
 
     @Override
@@ -370,7 +370,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     private List<Seen> increased() {
         var increased = new ArrayList<Seen>();
-        members.forEachNamed((member, score) -> {
+        members.resets().forEachNamed((member, score) -> {
             if (score.adjusted().totals().live()) {
                 increased.add(new Seen(member, score.adjusted().totals().seen()));
             }
@@ -473,11 +473,11 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
                         MemberScore.of(
                                 score.adjusted()
                                         .reset(increases.getOrDefault(member, List.of()), stamp));
-        if (members.keepsMany(stamp, increased.size())) {
-            return members.changeAll(rule, this, ScoreEditor::changeAll);
+        if (members.resets().keepsMany(stamp, increased.size())) {
+            return members.resets().changeAll(rule, this, ScoreEditor::changeAll);
         }
         var rest = new ScoreEditor(EMPTY);
-        members.forEachLeftBy(
+        members.resets().forEachLeftBy(
                 stamp,
                 (member, score) -> rest.put(member, MemberScore.NONE, rule.apply(member, score)));
         return rest.build();

@@ -100,7 +100,7 @@ class LargeMapResetTest {
     void assignedStringsAreNotNamed() {
         fill();
         assertThat(encode(new Operation.Reset(), 2).toArray()).containsExactly(3, 0);
-        map.fields().objects().forEachLeftBy(next(A), (field, _) -> fail("reads " + field));
+        map.fields().objects().resets().forEachLeftBy(next(A), (field, _) -> fail("reads " + field));
     }
 
     @Test
@@ -183,7 +183,7 @@ class LargeMapResetTest {
             update(B, string(random.nextInt(2 * ResetIndex.FROM), assign));
         }
         var read = new int[1];
-        map.fields().objects().forEachLeftBy(stamp, (_, _) -> read[0]++);
+        map.fields().objects().resets().forEachLeftBy(stamp, (_, _) -> read[0]++);
 
         assertThat(apply(unnamed, stamp)).isEqualTo(apply(named, stamp));
         if (concurrent <= 50) {

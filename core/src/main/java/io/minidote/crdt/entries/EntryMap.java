@@ -302,34 +302,8 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         return all[0];
     }
 
-    /// The bound with an index if the map is large, and without one if it has become small.
-    private EntryBound indexedBound() {
-        var all = bound();
-        if (all.index() != null) {
-            return size() < ResetIndex.FROM / 2
-                    ? new EntryBound(all.dots(), all.named(), null)
-                    : all;
-        }
-        if (size() < ResetIndex.FROM) {
-            return all;
-        }
-        var index = new ResetIndex[] {ResetIndex.of(all.dots(), all.named(), size())};
-        if (index[0].named() != null) {
-            BiConsumer<K, V> add =
-                    (key, _) -> index[0] = index[0].withNamed(PersistentMap.place(key), size());
-            forEachToRead(all, null, named(add));
-        }
-        return new EntryBound(all.dots(), all.named(), index[0]);
-    }
-
-    /// Whether a reset must name some entries: see [EntryForm#dots].
-    public boolean needsNames() {
-        return bound().named() > 0;
-    }
-
-    /// The number of these entries, perhaps without the traces.
-    public long countNamed() {
-        return Math.min(bound().named(), living().size());
+    public EntryResets<K, V> resets() {
+        return new EntryResets<>(this);
     }
 
     /// The keys of up to `most` neighbouring entries that meet a condition.
@@ -352,74 +326,6 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             decode(at, add);
         }
         return found;
-    }
-
-    /// Passes the entries that a reset must name to `action`, perhaps without the traces.
-    public void forEachNamed(BiConsumer<K, V> action) {
-        if (isSparse()) {
-            forEachLiving(named(action));
-        } else {
-            forEachToRead(bound(), null, named(action));
-        }
-    }
-
-    private BiConsumer<K, V> named(BiConsumer<K, V> action) {
-        return (key, value) -> {
-            if (form.dots(value) == null) {
-                action.accept(key, value);
-            }
-        };
-    }
-
-    /// Passes the entries to `action` of which a reset may leave something.
-    public void forEachLeftBy(Stamp reset, BiConsumer<K, V> action) {
-        var all = bound();
-        forEachToRead(all, reset.sawAll(all.dots()) ? null : reset, action);
-    }
-
-    /// Whether a reset leaves so many entries that it must change this map in batches. A new map of
-    /// them would take several times its memory while it is built.
-    ///
-    /// @param named the number of entries that the reset names
-    public boolean keepsMany(Stamp reset, long named) {
-        if (size() < ResetIndex.FROM) {
-            return false;
-        }
-        var left = new long[] {Math.max(0, countNamed() - named)};
-        if (!reset.sawAll(bound().dots())) {
-            forEachLeftBy(
-                    reset,
-                    (_, value) -> {
-                        var dots = form.dots(value);
-                        left[0] += dots != null && dots.anyMatch(dot -> !reset.saw(dot)) ? 1 : 0;
-                    });
-        }
-        return left[0] >= Math.max(ResetIndex.FROM, size() / 8);
-    }
-
-    /// Changes each value, in batches as [#merge] does.
-    public <T> T changeAll(
-            BiFunction<K, V, V> rule, T start, BiFunction<T, List<Merged<K, V>>, T> apply) {
-        return merge(empty(form), _ -> {}, rule, start, apply);
-    }
-
-    /// See [ResetIndex#places].
-    private void forEachToRead(EntryBound all, @Nullable Stamp reset, BiConsumer<K, V> action) {
-        if (reset == null && all.named() == 0) {
-            return;
-        }
-        var places = all.index() == null ? null : all.index().places(reset);
-        if (places == null) {
-            forEach(action);
-            return;
-        }
-        for (var place : places) {
-            for (var at = tree.seek(place, Bytes.EMPTY);
-                    at.hasEntry() && at.order() == place;
-                    at.next()) {
-                decode(at, action);
-            }
-        }
     }
 
     /// The [#living] entries for this map, after a change that has left them as `kept`.
@@ -465,7 +371,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         }
         var firsts = waits == this.waits ? awaited : waits.firsts();
         var map = new EntryMap<>(form, tree, shared, base, large, waits, firsts, bound, null);
-        var indexed = bound == null && tree.isSmall() ? null : map.indexedBound();
+        var indexed = bound == null && tree.isSmall() ? null : map.resets().indexedBound();
         var alive = map.findLiving(living);
         return indexed == bound && alive == null
                 ? map
