@@ -41,6 +41,8 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
 
     private static final long BATCH_WEIGHT = 1 << 20;
 
+    static final int UNCOUNTED = -1;
+
     /// @param beside another entry with the same name, such as the expiry of a string
     private record Decoded<K, V>(K key, V value, @Nullable Decoded<K, V> beside) {}
 
@@ -62,8 +64,11 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     private final @Nullable EntryBound bound;
 
     /// A copy of the entries that are no [traces][EntryForm#isTrace]; null unless most entries
-    /// await stability. It does not count as weight.
+    /// are traces. It does not count as weight.
     private final @Nullable ByteTree living;
+
+    /// The number of traces; [#UNCOUNTED] in a loaded map until most entries await stability.
+    private final int traces;
 
     /// The entry that was used last: a command needs its entry several times. Threads replace it
     /// without ordering.
@@ -78,7 +83,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             Waits<K> waits,
             DotSet awaited,
             @Nullable EntryBound bound,
-            @Nullable ByteTree living) {
+            @Nullable ByteTree living, int traces) {
         this.form = form;
         this.tree = tree;
         this.numbers = numbers;
@@ -88,6 +93,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         this.awaited = awaited;
         this.bound = bound;
         this.living = living;
+this.traces = traces;
     }
 
     public static <K extends Comparable<K> & Weighed, V extends Weighed> EntryMap<K, V> empty(
@@ -100,8 +106,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                 PersistentMap.empty(),
                 Waits.none(),
                 DotSet.EMPTY,
-                EntryBound.NONE,
-                null);
+                EntryBound.NONE, null, 0);
     }
 
     public int size() {
@@ -328,10 +333,22 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         return found;
     }
 
+    private int countTraces() {
+        if (traces != UNCOUNTED || tree.isSmall() || 4L * waits.waits().size() <= 3L * size()) {
+            return traces;
+        }
+        var count = new int[1];
+        forEach((_, value) -> count[0] += asTraces(value, form.awaitsStability(value)));
+        return count[0];
+    }
+
+    private int asTraces(V value, DotSet awaits) {
+        return !awaits.isEmpty() && form.isTrace(value) ? 1 : 0;
+    }
+
     /// The [#living] entries for this map, after a change that has left them as `kept`.
-    private @Nullable ByteTree findLiving(@Nullable TreeEditor kept) {
-        var unstable = (long) waits.waits().size();
-        if (tree.isSmall() || 4 * unstable <= (kept == null ? 3L : 2L) * size()) {
+    private @Nullable ByteTree findLiving(@Nullable TreeEditor kept, int counted) {
+        if (tree.isSmall() || 4L * counted <= (kept == null ? 3L : 2L) * size()) {
             return null;
         }
         if (kept != null) {
@@ -364,18 +381,19 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             PersistentMap<K, V> large,
             Waits<K> waits,
             @Nullable EntryBound bound,
-            @Nullable TreeEditor living) {
+            @Nullable TreeEditor living, int traces) {
         var shared = numbers;
         while (shared.size() < used.size()) {
             shared = shared.with(used.replica(shared.size() + 1));
         }
         var firsts = waits == this.waits ? awaited : waits.firsts();
-        var map = new EntryMap<>(form, tree, shared, base, large, waits, firsts, bound, null);
+        var map = new EntryMap<>(form, tree, shared, base, large, waits, firsts, bound, null, firsts.isEmpty() ? 0 : traces);
         var indexed = bound == null && tree.isSmall() ? null : map.resets().indexedBound();
-        var alive = map.findLiving(living);
-        return indexed == bound && alive == null
+        var counted = map.countTraces();
+var alive = map.findLiving(living, counted);
+        return indexed == bound && alive == null && counted == map.traces
                 ? map
-                : new EntryMap<>(form, tree, shared, base, large, waits, firsts, indexed, alive);
+                : new EntryMap<>(form, tree, shared, base, large, waits, firsts, indexed, alive, counted);
     }
 
     /// Any number of changes, in any order.
@@ -390,6 +408,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         private @Nullable WaitsEditor<K> waits;
         private @Nullable EntryBound bound;
         private @Nullable Decoded<K, V> latest;
+private int traces;
         private boolean isChanged;
 
         private Editor(EntryMap<K, V> old) {
@@ -399,7 +418,8 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             base = old.base;
             large = old.large;
             bound = old.bound;
-            latest = old.latest;
+latest = old.latest;
+traces = old.traces;
         }
 
         /// @param before the value of the key so far
@@ -433,7 +453,12 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                                 isNothing ? DotSet.EMPTY : form.dots(after),
                                 old.size());
             }
-            await(key, form.awaitsStability(before), form.awaitsStability(after));
+            var awaited = form.awaitsStability(before);
+var awaits = form.awaitsStability(after);
+await(key, awaited, awaits);
+if (traces != UNCOUNTED) {
+traces += old.asTraces(after, awaits) - old.asTraces(before, awaited);
+}
             latest = old.remember(latest, key, isNothing ? form.nothing(key) : after);
             isChanged = true;
         }
@@ -474,8 +499,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                             base,
                             large,
                             waits == null ? old.waits : waits.build(),
-                            bound,
-                            living);
+                            bound, living, traces);
             map.latest = latest;
             return map;
         }
@@ -537,8 +561,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                 PersistentMap.empty(),
                 waits,
                 waits.firsts(),
-                null,
-                null);
+null, null, UNCOUNTED);
     }
 
     /// The bases and the numbers of the replicas may differ.
