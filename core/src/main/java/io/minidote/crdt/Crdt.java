@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
@@ -189,6 +190,12 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     @SuppressWarnings("unchecked") // S is this type
     default S stabilize(VectorClock stable) {
         return (S) this;
+    }
+
+    /// The same for objects that may have millions of elements. If the quota is spent afterwards,
+    /// some of that metadata may be left for further calls.
+    default S stabilize(VectorClock stable, Quota quota) {
+        return stabilize(stable);
     }
 
     /// An equal state whose unstable metadata takes less memory. That takes time, so it is called

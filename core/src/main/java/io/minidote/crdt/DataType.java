@@ -1,5 +1,7 @@
 package io.minidote.crdt;
 
+import io.minidote.clock.VectorClock;
+import java.util.Set;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
@@ -92,6 +94,16 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     E readEffect(CausalReader in);
 
     void writeState(S state, CausalWriter out);
+
+    /// Writes a state as it is after [Crdt#stabilize] and [Crdt#withoutUndone], for a digest. A
+    /// collection does so without a changed copy of itself.
+    ///
+    /// @return false if that state is the empty one
+    default boolean writeStable(S state, VectorClock stable, Set<ReplicaId> origins, VectorClock known, CausalWriter out) {
+        var rest = state.stabilize(stable).withoutUndone(origins, known);
+        writeState(rest, out);
+        return !rest.equals(empty());
+    }
 
     S readState(CausalReader in);
 

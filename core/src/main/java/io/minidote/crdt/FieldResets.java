@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Quota;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
@@ -150,12 +151,13 @@ record FieldResets(Fields base, boolean dropsLives) {
     }
 
     /// See [Crdt#stabilize].
-    Fields stabilize(VectorClock stable) {
-        if (!base.objects().isMostlyDue(stable)) {
-            return base.change(base.awaiting(stable), (_, object) -> object.stabilize(stable));
+    Fields stabilize(VectorClock stable, Quota quota) {
+        if (base.objects().size() > quota.left() || !base.objects().isMostlyDue(stable)) {
+            return base.change(base.objects().awaiting(stable, quota), (_, object) -> object.stabilize(stable, quota));
         }
         var left = new ArrayList<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>>();
-        base.objects().forEach((field, object) -> keep(field, object.stabilize(stable), left));
+quota.spend(base.objects().size());
+        base.objects().forEach((field, object) -> keep(field, object.stabilize(stable, quota), left));
         return of(left);
     }
 }

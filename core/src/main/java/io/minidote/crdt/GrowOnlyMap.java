@@ -1,5 +1,7 @@
 package io.minidote.crdt;
 
+import java.util.Set;
+import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -117,7 +119,12 @@ public record GrowOnlyMap(Fields fields)
 
     @Override
     public GrowOnlyMap stabilize(VectorClock stable) {
-        return new GrowOnlyMap(new FieldResets(fields).stabilize(stable));
+        return stabilize(stable, Quota.unlimited());
+    }
+
+    @Override
+    public GrowOnlyMap stabilize(VectorClock stable, Quota quota) {
+        return new GrowOnlyMap(new FieldResets(fields).stabilize(stable, quota));
     }
 
     @Override
@@ -182,6 +189,11 @@ public record GrowOnlyMap(Fields fields)
         }
 
         @Override
+public boolean writeStable(GrowOnlyMap state, VectorClock stable, Set<ReplicaId> origins, VectorClock known, CausalWriter out) {
+return state.fields.objects().write(object -> object.stabilize(stable), out);
+}
+
+@Override
         public void writeImage(GrowOnlyMap state, ImageWriter image) {
             state.fields().writeImage(image);
         }

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Quota;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalWriter;
@@ -151,7 +152,14 @@ public record JsonDocument(Content content, Shortening shortening)
 
     @Override
     public JsonDocument stabilize(VectorClock stable) {
-        return with(content.stabilize(stable), shortening.stabilize(stable));
+        return stabilize(stable, Quota.unlimited());
+    }
+
+    @Override
+    public JsonDocument stabilize(VectorClock stable, Quota quota) {
+        var rest = content.stabilize(stable, quota);
+var isCutShort = quota.isSpent() && rest.awaitsStability().anyMatch(stable::contains);
+return with(rest, isCutShort ? shortening : shortening.stabilize(stable));
     }
 
     @Override

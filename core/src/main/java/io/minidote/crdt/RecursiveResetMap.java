@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Quota;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -569,7 +570,12 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public RecursiveResetMap stabilize(VectorClock stable) {
-        return new RecursiveResetMap(new FieldResets(fields).stabilize(stable));
+        return stabilize(stable, Quota.unlimited());
+    }
+
+    @Override
+    public RecursiveResetMap stabilize(VectorClock stable, Quota quota) {
+        return new RecursiveResetMap(new FieldResets(fields).stabilize(stable, quota));
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.minidote.crdt;
 
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import java.util.Set;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.RecursiveResetMap.Effect;
@@ -121,6 +124,14 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     }
 
     @Override
+public boolean writeStable(RecursiveResetMap state, VectorClock stable, Set<ReplicaId> origins, VectorClock known, CausalWriter out) {
+return state.fields().objects().write(object -> {
+Crdt<?, ?, ?> rest = object.stabilize(stable);
+return rest.awaitsStability().anyMatch(known::contains) ? rest.withoutUndone(origins, known) : rest;
+}, out);
+}
+
+@Override
     public void writeImage(RecursiveResetMap state, ImageWriter image) {
         state.fields().writeImage(image);
     }

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Quota;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.base.PersistentMap;
@@ -166,7 +167,12 @@ public record RemoveWinsSet(
 
     @Override
     public RemoveWinsSet stabilize(VectorClock stable) {
-        return change(waits.due(stable), (_, one) -> one.stabilize(stable));
+        return stabilize(stable, Quota.unlimited());
+    }
+
+    @Override
+    public RemoveWinsSet stabilize(VectorClock stable, Quota quota) {
+        return change(waits.due(stable, quota), (_, one) -> one.stabilize(stable));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Quota;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.TreeEditor;
@@ -43,8 +44,9 @@ final class ScoreEditor {
     }
 
     /// See [Crdt#stabilize].
-    static ScoredSet stabilize(ScoredSet set, VectorClock stable) {
-        if (set.members().isMostlyDue(stable)) {
+    static ScoredSet stabilize(ScoredSet set, VectorClock stable, Quota quota) {
+        if (set.members().size() <= quota.left() && set.members().isMostlyDue(stable)) {
+quota.spend(set.members().size());
             var rest = new ScoreEditor(ScoredSet.EMPTY);
             set.members()
                     .forEach((member, score) ->
@@ -55,13 +57,13 @@ final class ScoreEditor {
             return rest.build();
         }
         var left = new ScoreEditor(set);
-        for (var member : set.members().awaiting(stable)) {
+        for (var member : set.members().awaiting(stable, quota)) {
             left.change(member, one -> stabilize(one, stable));
         }
         return left.build();
     }
 
-    private static Adjusted<Given> stabilize(Adjusted<Given> adjusted, VectorClock stable) {
+    static Adjusted<Given> stabilize(Adjusted<Given> adjusted, VectorClock stable) {
         var beaten = ConcurrentScores.beaten(adjusted);
         var left = adjusted.assigned().without(dot -> stable.contains(dot) && beaten.contains(dot));
         return adjusted.stabilize(left, stable);

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Quota;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
@@ -596,7 +597,12 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     @Override
     public ScoredSet stabilize(VectorClock stable) {
-        return ScoreEditor.stabilize(this, stable);
+        return stabilize(stable, Quota.unlimited());
+    }
+
+    @Override
+    public ScoredSet stabilize(VectorClock stable, Quota quota) {
+        return ScoreEditor.stabilize(this, stable, quota);
     }
 
     @Override

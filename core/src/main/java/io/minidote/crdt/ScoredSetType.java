@@ -1,5 +1,8 @@
 package io.minidote.crdt;
 
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import java.util.Set;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
@@ -372,6 +375,11 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     }
 
     @Override
+public boolean writeStable(ScoredSet state, VectorClock stable, Set<ReplicaId> origins, VectorClock known, CausalWriter out) {
+return state.members().write(score -> MemberScore.of(ScoreEditor.stabilize(score.adjusted(), stable)), out);
+}
+
+@Override
     public void writeImage(ScoredSet state, ImageWriter image) {
         EntryImage.write(state.members(), image);
         image.tree(state.ranks());

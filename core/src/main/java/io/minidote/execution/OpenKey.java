@@ -41,7 +41,7 @@ public final class OpenKey {
                     key.type(),
                     unopposed.isEmpty() || !state.isUnstable()
                             ? state
-                            : state.stabilize(unopposed));
+                            : state.stabilize(unopposed, Stabilizer.slice()));
         }
 
         private void noteFields(WorkingState state) {

@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.base.Quota;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.state.Location;
@@ -23,6 +24,9 @@ import java.util.Set;
 /// dot is stable or it changes again. Its metadata is [packed][Slot#packed] then. Each unstable key
 /// is listed or filed.
 ///
+/// A step changes a limited number of keys and elements. The keys that it leaves stay listed, and
+/// the next steps continue with them.
+///
 /// The objects may thus keep metadata that the stable clock of their view covers. Digests drop it
 /// before they compare.
 final class Stabilizer {
@@ -33,7 +37,7 @@ final class Stabilizer {
     /// Sweeps of up to this number of keys don't wait.
     private static final int FEW = 64;
 
-    /// A step begins no further batch after this number of keys.
+    /// The keys and elements that a step changes in due batches, and again in older work.
     private static final int SLICE = 4_096;
 
     /// The number of keys fetched at a time: they stay in the processor's cache until their turn.
@@ -48,11 +52,21 @@ final class Stabilizer {
     private final Deque<Batch> batches = new ArrayDeque<>();
     private final UnstableObjects filed = new UnstableObjects();
 
+    /// The listed keys whose sweep has not fitted into its step.
+    private final Deque<Location> postponed = new ArrayDeque<>();
+
+    /// Whether the latest step may have left filed keys that are due.
+    private boolean isBehind;
+
     /// The keys that the current step has listed.
     private List<Location> latest = new ArrayList<>();
 
     /// Whether the running sweep has dropped anything.
     private boolean hasDropped;
+
+    static Quota slice() {
+        return new Quota(SLICE);
+    }
 
     /// Notes the change of a key that was or is unstable.
     void changed(Location location, Slot before, Slot after) {
@@ -74,7 +88,7 @@ final class Stabilizer {
 
     /// Whether no sweep is to come unless more events become stable.
     boolean isIdle() {
-        return listed.isEmpty();
+        return listed.isEmpty() && !isBehind;
     }
 
     /// Sweeps the keys that are due, at the end of a step.
@@ -83,18 +97,17 @@ final class Stabilizer {
     /// @return whether anything was dropped
     boolean step(WorkingState state, VectorClock stable, VectorClock delivered, Instant now) {
         hasDropped = false;
-        sweepFiled(state, stable);
+        sweepBacklog(state, stable);
         endBatch(delivered, now);
         var waits = listed.size() > FEW && !stable.covers(delivered);
-        for (var swept = 0; swept < SLICE && !batches.isEmpty(); ) {
+        for (var quota = slice(); !quota.isSpent() && !batches.isEmpty(); ) {
             var batch = batches.element();
             var isStable = stable.covers(batch.delivered);
             if ((waits || !isStable) && now.isBefore(batch.at.plus(LONGEST))) {
                 break;
             }
             batches.remove();
-            sweep(state, batch.keys, stable, isStable && !batch.delivered.covers(delivered));
-            swept += batch.keys.size();
+            sweep(state, batch.keys, stable, isStable && !batch.delivered.covers(delivered), quota);
         }
         endBatch(delivered, now);
         return hasDropped;
@@ -107,35 +120,53 @@ final class Stabilizer {
         }
     }
 
-    /// Drops all that `stable` allows, at once.
+    /// Begins the sweep of all keys, without the wait of their batches.
     void sweepAll(WorkingState state, VectorClock stable) {
         fileAll(state);
-        sweepFiled(state, stable);
+        sweepBacklog(state, stable);
     }
 
-    private void sweepFiled(WorkingState state, VectorClock stable) {
+    /// Continues with the postponed keys, and then with the filed ones that are due.
+    private void sweepBacklog(WorkingState state, VectorClock stable) {
+        var quota = slice();
+        while (!quota.isSpent() && !postponed.isEmpty()) {
+            var some = new ArrayList<Location>();
+            while (some.size() < TOGETHER && !postponed.isEmpty()) {
+                some.add(postponed.remove());
+            }
+            sweep(state, some, stable, false, quota);
+        }
+        isBehind = false;
         if (filed.size() > 0) {
-            var due = filed.due(stable).stream().map(Location::of).filter(listed::add).toList();
-            sweep(state, due, stable, false);
+            var due = filed.due(stable, quota.left());
+            isBehind = due.size() >= quota.left();
+            sweep(state, due.stream().map(Location::of).filter(listed::add).toList(), stable, false, quota);
         }
     }
 
     /// @param keys listed ones
     /// @param listsAgain whether a key that stays unstable has changed since it was listed
     private void sweep(
-            WorkingState state, List<Location> keys, VectorClock stable, boolean listsAgain) {
+            WorkingState state, List<Location> keys, VectorClock stable, boolean listsAgain, Quota quota) {
         for (var from = 0; from < keys.size(); from += TOGETHER) {
+            if (quota.isSpent()) {
+                postponed.addAll(keys.subList(from, keys.size()));
+                return;
+            }
             var some = keys.subList(from, Math.min(from + TOGETHER, keys.size()));
             some.forEach(key -> state.expect(key.bucket(), key.key()));
             state.fetch();
             for (var key : some) {
                 var before = state.slot(key);
-                var after = before.stabilize(stable);
+                var after = before.stabilize(stable, quota);
+quota.spend(1);
                 if (after != before) {
                     state.put(key, before, after);
                     hasDropped = true;
                 }
-                if (listsAgain && after.isUnstable()) {
+                if (quota.isSpent() && after.awaitsAny(stable)) {
+postponed.add(key);
+} else if (listsAgain && after.isUnstable()) {
                     latest.add(key);
                 } else {
                     file(state, key, after);
@@ -160,6 +191,8 @@ final class Stabilizer {
         while (!batches.isEmpty()) {
             batches.remove().keys.forEach(key -> file(state, key, state.slot(key)));
         }
+        postponed.forEach(key -> file(state, key, state.slot(key)));
+        postponed.clear();
         latest.forEach(key -> file(state, key, state.slot(key)));
         latest = new ArrayList<>();
     }

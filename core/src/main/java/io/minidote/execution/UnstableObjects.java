@@ -81,12 +81,12 @@ public final class UnstableObjects {
         return between;
     }
 
-    /// Removes and returns the objects whose dots are in `stable`.
-    public List<Key<?, ?, ?>> due(VectorClock stable) {
+    /// Removes and returns about `most` objects whose dots are in `stable`.
+    public List<Key<?, ?, ?>> due(VectorClock stable, int most) {
         var due = new ArrayList<Key<?, ?, ?>>();
         awaited.forEach((replica, keys) -> {
             var upTo = stable.get(replica);
-            while (!keys.isEmpty() && keys.firstKey() <= upTo) {
+            while (due.size() < most && !keys.isEmpty() && keys.firstKey() <= upTo) {
                 due.addAll(keys.pollFirstEntry().getValue());
             }
         });

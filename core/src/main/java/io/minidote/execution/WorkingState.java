@@ -547,7 +547,8 @@ public final class WorkingState implements BaseState {
         return OptionalLong.empty();
     }
 
-    /// Drops all metadata that only effects concurrent with stable ones would need.
+    /// Drops the metadata that only effects concurrent with stable ones would need. If it is much,
+    /// the next steps drop the rest.
     public void stabilize(VectorClock stable) {
         newNames.forget(stable);
         stabilizer.sweepAll(this, stable);

@@ -73,15 +73,13 @@ public final class Digest {
 
         private <S extends Crdt<S, O, E>, O, E> void add(Objects.Entry<S, O, E> object) {
             var type = object.key().type();
-            var state = object.state().stabilize(stable).withoutUndone(origins, clock);
-            if (state.equals(type.empty())) {
-                return;
-            }
             sha.reset();
             out.truncate(0, 0);
             out.writeVarint(DataTypes.number(type));
             out.writeBytes(object.key().key());
-            type.writeState(state, out);
+            if (!type.writeStable(object.state(), stable, origins, clock, out)) {
+return;
+}
             out.drain();
             var hash = sha.digest();
             high += word(hash, 0);

@@ -1,5 +1,6 @@
 package io.minidote.state;
 
+import io.minidote.base.Quota;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
@@ -312,19 +313,29 @@ public final class Slot implements Weighed {
         return (indexes() & UNSTABLE) != 0;
     }
 
+    /// Whether an object waits for a dot in `stable`.
+    public boolean awaitsAny(VectorClock stable) {
+        for (var i = 0; i < size(); i++) {
+            if (state(i).awaitsStability().anyMatch(stable::contains)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /// See [Crdt#stabilize].
-    public Slot stabilize(VectorClock stable) {
+    public Slot stabilize(VectorClock stable, Quota quota) {
         var left = this;
         for (var i = 0; i < size() && isUnstable(); i++) {
-            left = left.stabilize(type(i), stable);
+            left = left.stabilize(type(i), stable, quota);
         }
         return left;
     }
 
     private <S extends Crdt<S, O, E>, O, E> Slot stabilize(
-            DataType<S, O, E> type, VectorClock stable) {
+            DataType<S, O, E> type, VectorClock stable, Quota quota) {
         var before = get(type);
-        var after = before.isUnstable() ? before.stabilize(stable) : before;
+        var after = before.isUnstable() ? before.stabilize(stable, quota) : before;
         return after == before ? this : with(type, after);
     }
 

@@ -306,6 +306,7 @@ final class Trial<S extends Crdt<S, O, E>, O, E> {
         steps.add(() -> replica.id + " forgets up to " + stable);
         var before = replica.state;
         replica.state = before.stabilize(stable);
+        checkDigest(before, stable, replica);
         if (!replica.state.packed().equals(replica.state)) {
             throw failure(replica.id + " has another state when it is packed");
         }
@@ -323,6 +324,17 @@ final class Trial<S extends Crdt<S, O, E>, O, E> {
         }
         if (forgot) {
             check(replica);
+        }
+    }
+
+    private void checkDigest(S before, VectorClock stable, Replica stabilized) {
+        var rest = withoutUndone(stabilized);
+        var expected = new CausalWriter();
+        type.writeState(rest, expected);
+        var written = new CausalWriter();
+        var exists = type.writeStable(before, stable, Set.copyOf(IDS), stabilized.clock, written);
+        if (exists == rest.equals(type.empty()) || !written.toBytes().equals(expected.toBytes())) {
+            throw failure(stabilized.id + " has another digest after it has dropped metadata");
         }
     }
 

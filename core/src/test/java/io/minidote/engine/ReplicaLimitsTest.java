@@ -36,8 +36,8 @@ class ReplicaLimitsTest extends ReplicaScenario {
             unstable.await(Optional.of(new Dot(new ReplicaId("a", 1), counter)), COUNTER);
         }
         assertThat(unstable.size()).isEqualTo(1);
-        assertThat(unstable.due(VectorClock.EMPTY.with(new ReplicaId("a", 1), 98))).isEmpty();
-        assertThat(unstable.due(VectorClock.EMPTY.with(new ReplicaId("a", 1), 99)))
+        assertThat(unstable.due(VectorClock.EMPTY.with(new ReplicaId("a", 1), 98), 1)).isEmpty();
+        assertThat(unstable.due(VectorClock.EMPTY.with(new ReplicaId("a", 1), 99), 1))
                 .containsExactly(COUNTER);
         assertThat(unstable.size()).isZero();
     }

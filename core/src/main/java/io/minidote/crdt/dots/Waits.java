@@ -1,5 +1,6 @@
 package io.minidote.crdt.dots;
 
+import io.minidote.base.Quota;
 import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -24,6 +25,9 @@ public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits
         implements Weighed {
 
     private static final Waits<?> NONE = new Waits<>(PersistentSortedSet.<Wait<NoKey>>empty());
+
+    /// A longer key counts as several elements of a [Quota].
+    private static final int SHORT_KEY = 1_024;
 
     /// The key type of the empty index, which has no keys.
     private enum NoKey implements Weighed {
@@ -91,11 +95,17 @@ public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits
         };
     }
 
-    /// The elements with metadata that can be dropped now.
-    public Set<K> due(VectorClock stable) {
+    /// The elements with metadata that can be dropped now, as far as the quota allows.
+    public Set<K> due(VectorClock stable, Quota quota) {
         var due = new LinkedHashSet<K>();
-        forEachReplica((replica, from) ->
-                waits.slice(from, dueUpTo(replica, stable)).forEach(wait -> due.add(wait.key)));
+        forEachReplica((replica, from) -> {
+            var to = dueUpTo(replica, stable);
+            for (var i = from; i < to && quota.allowsMore(due.size()); i++) {
+                var key = waits.at(i).key;
+                due.add(key);
+                quota.spend(1 + key.weight() / SHORT_KEY);
+            }
+        });
         return due;
     }
 

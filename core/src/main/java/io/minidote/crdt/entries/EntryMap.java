@@ -1,5 +1,7 @@
 package io.minidote.crdt.entries;
 
+import java.util.function.UnaryOperator;
+import io.minidote.base.Quota;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
@@ -289,7 +291,11 @@ this.traces = traces;
 
     /// The keys with metadata that waits for an event in `stable`.
     public Set<K> awaiting(VectorClock stable) {
-        return awaited.isEmpty() ? Collections.emptySet() : waits.due(stable);
+        return awaiting(stable, Quota.unlimited());
+    }
+
+    public Set<K> awaiting(VectorClock stable, Quota quota) {
+        return awaited.isEmpty() ? Collections.emptySet() : waits.due(stable, quota);
     }
 
     /// Whether most entries are traces, and most have such metadata, as after a reset. Then the
@@ -510,13 +516,38 @@ traces += old.asTraces(after, awaits) - old.asTraces(before, awaited);
     /// Writes the number of entries, and the entries in the order of their keys.
     public void write(CausalWriter out) {
         out.writeVarint(size());
-        BiConsumer<K, V> encode =
-                (key, value) -> {
-                    out.writeBytes(form.name(key));
-                    form.writeRest(key, out);
-                    form.write(key, value, out);
-                };
+        BiConsumer<K, V> encode = (key, value) -> writeEntry(key, value, out);
         tree.forEachByName(entry -> decode(entry, encode));
+    }
+
+    /// The same for the map in which `change` has replaced the values that await stability.
+    ///
+    /// @return whether that map has entries
+    public boolean write(UnaryOperator<V> change, CausalWriter out) {
+        var left = new int[] {size()};
+        waits.waits().forEach(wait -> {
+            var value = get(wait.key());
+            if (form.awaitsStability(value).first().filter(wait.dot()::equals).isPresent()
+                    && form.isNothing(wait.key(), change.apply(value))) {
+                left[0]--;
+            }
+            out.drain(); // its consumer may let the thread rest
+        });
+        out.writeVarint(left[0]);
+        BiConsumer<K, V> encode = (key, value) -> {
+            var rest = awaited.isEmpty() || form.awaitsStability(value).isEmpty() ? value : change.apply(value);
+            if (!form.isNothing(key, rest)) {
+                writeEntry(key, rest, out);
+            }
+        };
+        tree.forEachByName(entry -> decode(entry, encode));
+        return left[0] > 0;
+    }
+
+    private void writeEntry(K key, V value, CausalWriter out) {
+        out.writeBytes(form.name(key));
+        form.writeRest(key, out);
+        form.write(key, value, out);
     }
 
     /// Whether it is one leaf without large values, which [#writeKept] needs.

@@ -1,5 +1,6 @@
 package io.minidote.crdt.json;
 
+import io.minidote.base.Quota;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -198,8 +199,8 @@ public final class Content implements Weighed {
         return tree.awaited();
     }
 
-    public Content stabilize(VectorClock stable) {
-        var root = Stabilization.apply(tree, TOP, stable);
+    public Content stabilize(VectorClock stable, Quota quota) {
+        var root = Stabilization.apply(tree, TOP, stable, quota);
         return root == tree ? this : of(root);
     }
 

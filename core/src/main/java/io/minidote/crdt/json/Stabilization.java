@@ -1,5 +1,6 @@
 package io.minidote.crdt.json;
 
+import io.minidote.base.Quota;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
@@ -52,23 +53,34 @@ final class Stabilization {
         return true;
     }
 
-    static JsonNode apply(JsonNode node, @Nullable Dot owner, VectorClock stable) {
+    /// The entries at a path stay until those below it are done.
+    static JsonNode apply(JsonNode node, @Nullable Dot owner, VectorClock stable, Quota quota) {
         if (!node.awaited().anyMatch(stable::contains)) {
             return node;
         }
         var due = due(node.children.pieces(), stable);
         due.addAll(due(node.hidden, stable));
         var changed = node;
+        var done = 0;
         for (var child : due) {
+            if (!quota.allowsMore(done++)) {
+                return changed;
+            }
+            quota.spend(1);
             changed =
                     changed.updateChild(
-                            ((JsonNode) child).step, (same, above) -> apply(same, above, stable));
+                            ((JsonNode) child).step, (same, above) -> apply(same, above, stable, quota));
         }
-        return applyAtPath(changed, owner, stable);
+        return quota.isSpent() && (isDue(changed.children.pieces(), stable) || isDue(changed.hidden, stable))
+            ? changed : applyAtPath(changed, owner, stable);
+    }
+
+    private static boolean isDue(@Nullable Siblings pieces, VectorClock stable) {
+        return pieces != null && pieces.awaited().anyMatch(stable::contains);
     }
 
     private static List<Siblings> due(@Nullable Siblings pieces, VectorClock stable) {
-        return LeafTree.list(pieces, piece -> piece.awaited().anyMatch(stable::contains));
+        return LeafTree.list(pieces, piece -> isDue(piece, stable));
     }
 
     private static JsonNode applyAtPath(JsonNode node, @Nullable Dot owner, VectorClock stable) {

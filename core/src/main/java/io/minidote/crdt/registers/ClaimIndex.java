@@ -1,5 +1,6 @@
 package io.minidote.crdt.registers;
 
+import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -93,7 +94,7 @@ record ClaimIndex(DotMap<ClaimIndex.Claim> live, Waits<ClaimIndex.Claim> waits) 
             return this;
         }
         var changed = new TreeMap<Claim, DotSet>();
-        waits.due(stable)
+        waits.due(stable, Quota.unlimited())
                 .forEach(claim -> changed.put(claim, live.get(claim).without(stable::contains)));
         return changed.isEmpty() ? this : with(changed);
     }
