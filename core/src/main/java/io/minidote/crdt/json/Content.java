@@ -303,7 +303,7 @@ public final class Content implements Weighed {
         return whole != null && that.whole != null
                 ? whole.equals(that.whole) && notes.equals(that.notes)
                 : awaitsStability().equals(that.awaitsStability())
-                        && bytes().compareTo(that.bytes()) == 0;
+                        && (SameLayout.of(node(), that.node()) || bytes().compareTo(that.bytes()) == 0);
     }
 
     @Override

@@ -259,6 +259,11 @@ final class JsonNode implements Siblings {
         return isPackable() && isPlainPart() && hasOnlyParts(children);
     }
 
+    /// Whether all entries below it are parts of its values.
+    boolean hasOnlyPartsBelow() {
+        return hidden == null && hasOnlyParts(children);
+    }
+
     /// Whether it shows a part that was not inserted.
     boolean isPlainPart() {
         return value().isPart() && firstKey().isLiteral();

@@ -22,8 +22,9 @@ record Merging(Seen mine, Seen theirs, LongConsumer room) {
                     ? new Removal(mine).all(there, owner)
                     : new Removal(theirs).all(here, owner);
         }
-        var left = attach(here);
-        var right = attach(there);
+        var areWhole = haveWholeValues(here, there);
+        var left = areWhole ? here.under(null) : attach(here);
+        var right = areWhole ? there.under(null) : attach(there);
         var exists =
                 left.step instanceof PathStep.Element(_, var dot)
                         && (left.exists
@@ -34,11 +35,29 @@ record Merging(Seen mine, Seen theirs, LongConsumer room) {
                         .with(
                                 exists,
                                 merge(left.values, right.values),
-                                left.edits.merge(mine, right.edits, theirs),
+                                here.edits.merge(mine, there.edits, theirs),
                                 owner);
         return hasChildren(left) || hasChildren(right)
                 ? mergeChildren(left, right, merged)
                 : merged;
+    }
+
+    /// Whether concurrent assignments meet that have no updates inside them. Then each value keeps
+    /// its [parts][Assigned#parts] as text.
+    private static boolean haveWholeValues(JsonNode here, JsonNode there) {
+        if (here.values.size() == 1 && there.values.size() == 1 && showSame(here, there)
+                || !here.hasOnlyPartsBelow()
+                || !there.hasOnlyPartsBelow()) {
+            return false;
+        }
+        for (var one : here.under(null).values) {
+            for (var other : there.under(null).values) {
+                if (one.dot().equals(other.dot()) && !SameLayout.of(one.parts(), other.parts())) {
+                    return false;
+                }
+            }
+        }
+        return true;
     }
 
     private static boolean hasChildren(JsonNode node) {
