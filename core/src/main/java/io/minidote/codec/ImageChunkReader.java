@@ -30,7 +30,6 @@ final class ImageChunkReader implements Weighed {
     private ImageReader image = new ImageReader(null, this::hasRoom);
 
     LongPredicate fits = _ -> true;
-    boolean lacksRoom;
 
     /// The numbers of the current bucket's records.
     private @Nullable ReplicaNumbers numbers;
@@ -52,8 +51,7 @@ final class ImageChunkReader implements Weighed {
     }
 
     private boolean hasRoom(long bytes) {
-        lacksRoom = !fits.test(bytes);
-        return !lacksRoom;
+        return fits.test(bytes);
     }
 
     /// Of the image that is not complete yet.
@@ -156,8 +154,8 @@ final class ImageChunkReader implements Weighed {
     private static <T> T decode(CausalReader in, Supplier<T> read) {
         try {
             return read.get();
-        } catch (MalformedBytes malformed) {
-            throw malformed;
+        } catch (MalformedBytes | ImageReader.NoRoom expected) {
+            throw expected;
         } catch (RuntimeException contradiction) {
             throw in.malformed(
                     in.position(),

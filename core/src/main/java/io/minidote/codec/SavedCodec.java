@@ -1,5 +1,6 @@
 package io.minidote.codec;
 
+import io.minidote.image.ImageReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
@@ -294,15 +295,19 @@ public final class SavedCodec {
             return this;
         }
 
-        /// Asks for room while the parts of a large object become objects.
-        public Reader within(LongPredicate fits) {
+        /// Decodes the next chunk, and asks for room while the parts of a large object become
+        /// objects.
+        public ChunkResult acceptWithin(Bytes chunk, LongPredicate fits) {
             images.fits = fits;
-            return this;
-        }
-
-        /// Whether the latest chunk has failed for lack of that room, and is not malformed.
-        public boolean lacksRoom() {
-            return images.lacksRoom;
+            try {
+                return accept(chunk) instanceof Decoded.Malformed<Integer> malformed
+                        ? new ChunkResult.Malformed(malformed.toString())
+                        : new ChunkResult.Accepted();
+            } catch (ImageReader.NoRoom _) {
+                return new ChunkResult.NoRoom();
+            } finally {
+                images.fits = _ -> true;
+            }
         }
 
         /// Decodes the next chunk. The value is the number of its answers and objects.

@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.codec.ChunkResult;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.SharedBytes;
@@ -135,19 +136,22 @@ public final class InPlaceMerge {
             return false;
         }
         MergeRefused.requireRoom(fits, chunk.get().length());
-        var decoded = reader.within(fits).accept(chunk.get());
-        if (reader.lacksRoom()) {
-            throw MergeRefused.ofRoom();
-        }
-        var _ = value(decoded);
-        return true;
-    }
+return switch (reader.acceptWithin(chunk.get(), fits)) {
+case ChunkResult.Accepted _ -> true;
+case ChunkResult.NoRoom _ -> throw MergeRefused.ofRoom();
+case ChunkResult.Malformed(var why) -> throw malformed(why);
+};
+}
+
+private static MergeRefused malformed(String why) {
+return new MergeRefused(MergeRefused.Kind.INPUT, "its data is malformed: " + why);
+}
 
     private static <T> T value(Decoded<T> decoded) {
         if (decoded instanceof Decoded.Value<T>(var value)) {
             return value;
         }
-        throw new MergeRefused(MergeRefused.Kind.INPUT, "its data is malformed: " + decoded);
+        throw malformed(decoded.toString());
     }
 
     private void checkWeight(long weight) {

@@ -22,6 +22,15 @@ public final class ImageReader implements Weighed {
 
     private static final long OBJECTS_OF_PAGES = 2 << 20;
 
+    /// Ends the reading of an object for which the process has no memory.
+    public static final class NoRoom extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private NoRoom() {
+            super(null, null, false, false);
+        }
+    }
+
     private final @Nullable SharedBytes shared;
     private final LongPredicate fits;
     private final Queue<Bytes> pages = new ArrayDeque<>(1);
@@ -120,9 +129,9 @@ public final class ImageReader implements Weighed {
 
     /// Ends the reading unless a large step has room.
     public void requireRoom(long bytes) {
-        require(
-                bytes < OBJECTS_OF_PAGES || fits.test(bytes),
-                "an object that fits into the memory");
+        if (bytes >= OBJECTS_OF_PAGES && !fits.test(bytes)) {
+            throw new NoRoom();
+        }
     }
 
     /// @param empty [ByteTree#EMPTY] or [ByteTree#NARROW]

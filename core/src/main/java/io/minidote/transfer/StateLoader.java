@@ -1,5 +1,6 @@
 package io.minidote.transfer;
 
+import io.minidote.codec.ChunkResult;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.codec.SavedCodec;
@@ -39,7 +40,7 @@ public final class StateLoader {
         memory = open.memory();
         layout = open.layout();
         this.published = published;
-        reader = new SavedCodec.Reader(this::known, layout).within(layout.fits());
+        reader = new SavedCodec.Reader(this::known, layout);
     }
 
     private <S extends Crdt<S, O, E>, O, E> S known(Key<S, O, E> key) {
@@ -69,15 +70,16 @@ public final class StateLoader {
         if (reader == null) {
             return Optional.empty();
         }
-        if (reader.accept(chunk) instanceof Decoded.Malformed<Integer> malformed) {
-            if (reader.lacksRoom()) {
-                reader = null;
-                return Optional.empty();
-            }
-            return failure(
-                    Input.FetchFailed.Cause.DAMAGE,
-                    "its chunk %d is malformed: %s".formatted(chunks, malformed));
-        }
+switch (reader.acceptWithin(chunk, layout.fits())) {
+case ChunkResult.Accepted _ -> {}
+case ChunkResult.NoRoom _ -> {
+reader = null;
+return Optional.empty();
+}
+case ChunkResult.Malformed(var why) -> {
+return failure(Input.FetchFailed.Cause.DAMAGE, "its chunk %d is malformed: %s".formatted(chunks, why));
+}
+}
         if (chunks++ == 0) {
             header = header(chunk);
         }

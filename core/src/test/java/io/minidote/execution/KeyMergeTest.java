@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.codec.ChunkResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -269,14 +270,13 @@ class KeyMergeTest {
     @ParameterizedTest
     @MethodSource("setsOfObjects")
     <S extends Crdt<S, O, E>, O, E> void decodingEndsWhenTheRoomIsGone(DataType<S, O, E> type) {
-        var reader = new SavedCodec.Reader().within(_ -> false);
+        var reader = new SavedCodec.Reader();
 
         assertThat(
                         ofShortElements(type).chunks().stream()
-                                .map(reader::accept)
-                                .anyMatch(Decoded.Malformed.class::isInstance))
+                                .map(chunk -> reader.acceptWithin(chunk, _ -> false))
+                                .anyMatch(ChunkResult.NoRoom.class::isInstance))
                 .isTrue();
-        assertThat(reader.lacksRoom()).isTrue();
     }
 
     static Stream<DataType<?, ?, ?>> mapsOfEntries() {
