@@ -1,5 +1,6 @@
 package io.minidote.search.index;
 
+import io.minidote.budget.MemoryBudget;
 import io.minidote.base.Bytes;
 import io.minidote.search.aggregate.Aggregation;
 import io.minidote.search.aggregate.Pipeline;
@@ -299,7 +300,7 @@ public final class Searcher {
         var fields = new LinkedHashMap<Bytes, Value>();
         if (!projection.equals(Projection.NOTHING)) {
             var source = source(row.key());
-            var held = 0L;
+            var held = new long[1];
             for (var column : projection.columns()) {
                 var distance = row.fields().get(column.identifier());
                 var value = distance != null ? distance : source.read(column);
@@ -307,13 +308,19 @@ public final class Searcher {
                 if (value != null) {
                     fields.put(column.name(), value);
                     budget.hold(value.weight());
-                    held += value.weight();
+                    held[0] += value.weight();
                 }
             }
-            budget.hold(-held);
             if (projection.loadsAll()) {
-                source.readAll(fields::putIfAbsent);
+                source.readAll((name, value) -> {
+                    var weight = MemoryBudget.ELEMENT + name.length() + value.weight();
+                    budget.step();
+                    budget.hold(weight);
+                    held[0] += weight;
+                    fields.putIfAbsent(name, value);
+                });
             }
+            budget.hold(-held[0]);
         }
         return new Row(row.key(), row.score(), row.distance(), row.order(), fields);
     }
