@@ -23,10 +23,10 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
     private static final int MOST_AT_ONCE = 16 * Crdt.SOME;
 
     private static final String NO_ROOM =
-            RefusalCode.TOOLARGE.mark(
-                    "not enough memory to remove this many incremented or expiring elements at"
-                            + " once; remove them in portions, or use MINIDOTE.DEL, which also"
-                            + " discards concurrent updates");
+            "not enough memory to remove this many incremented or expiring elements at once;"
+                    + " remove them in portions";
+
+    private static final String OR_WIN = ", or use MINIDOTE.DEL, which also discards concurrent updates";
 
     /// Whether the effect of an operation may name elements that the operation does not.
     static boolean names(Object operation) {
@@ -62,7 +62,7 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
                 && fits(namedBesideLives())) {
             return request.rules.update(key, RecursiveResetMap.TYPE, new ResetWithLives());
         }
-        return isWhole && mayWin() ? delete() : Prepared.refused(NO_ROOM);
+        return isWhole && mayWin() ? delete() : refusal();
     }
 
     /// An update of an expired key resets its old content first.
@@ -71,7 +71,7 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
             return null;
         }
         if (!mayWin()) {
-            return Prepared.refused(NO_ROOM);
+            return refusal();
         }
         var _ = delete();
         return null;
@@ -109,8 +109,13 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
         return isUnopposed() || request.isLoad() && request.isUpgraded();
     }
 
+    private Prepared<?> refusal() {
+        return Prepared.refused(RefusalCode.TOOLARGE.mark(isStrong() ? NO_ROOM : NO_ROOM + OR_WIN));
+    }
+
+    /// A load of a strong key has no other way: no deletion of such a key wins.
     private boolean fits(long named) {
-        return isStrong() || request.surroundings.mayName().test(named);
+        return isStrong() && mayWin() || request.surroundings.mayName().test(named);
     }
 
     private boolean isStrong() {

@@ -3,7 +3,7 @@ package io.minidote.engine.write;
 import io.minidote.store.Layout;
 
 /// The memory for a reset that names elements, such as incremented or expiring fields.
-final class ResetRoom {
+public final class ResetRoom {
 
     /// Even a full node has room for this many, so they need no measurement.
     private static final long ALWAYS = 50_000;
@@ -13,7 +13,7 @@ final class ResetRoom {
 
     private ResetRoom() {}
 
-    static boolean fits(Layout layout, long named) {
+    public static boolean fits(Layout layout, long named) {
         return named <= ALWAYS || layout.fits().test(named * ELEMENT);
     }
 }
