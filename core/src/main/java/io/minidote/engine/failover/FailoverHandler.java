@@ -199,7 +199,7 @@ public final class FailoverHandler {
             catchUp = nextWait();
         }
         switch (catchUp.step()) {
-            case COMPLETE -> {}
+            case COMPLETE -> noteUnreachable();
             case STUCK ->
                     context.outbox.emit(
                             new Action.CatchUpExpired(
@@ -220,6 +220,15 @@ public final class FailoverHandler {
         context.isCatchingUp = false;
         isStarting = false;
         noteChange();
+    }
+
+    /// A catch-up covers only the connected members.
+    private void noteUnreachable() {
+        var connected = presence.connected();
+        var names = presence.others().stream().filter(member -> !connected.contains(member)).map(ReplicaId::name).toList();
+        if (!names.isEmpty()) {
+            context.note("serving clients without having caught up with %s: not reachable".formatted(String.join(", ", names)));
+        }
     }
 
     private boolean isReady() {
