@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import java.util.function.LongPredicate;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -72,13 +73,14 @@ public final class InteractiveTransaction implements Writing {
 
     /// @param self the replica at which it runs
     /// @param time the time that decides which content has expired
-    public InteractiveTransaction(ReplicaId self, View view, HybridTime time) {
+    /// @param room whether the process has room for this many more bytes
+    public InteractiveTransaction(ReplicaId self, View view, HybridTime time, LongPredicate room) {
         var first = new Dot(self, view.clock().get(self) + 1);
         var now = time.max(view.time());
         builder =
                 new TransactionBuilder(
                         new OfView(view),
-                        new Surroundings(_ -> true),
+                        new Surroundings(_ -> true, null, () -> false, named -> ResetRoom.fits(room, named)),
                         null,
                         new Stamp(first, first, view.clock(), now),
                         now,

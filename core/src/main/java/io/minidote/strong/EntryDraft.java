@@ -1,6 +1,6 @@
 package io.minidote.strong;
 
-import io.minidote.engine.write.ResetRoom;
+import io.minidote.execution.ResetRoom;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -123,7 +123,7 @@ final class EntryDraft {
         var builder =
                 new TransactionBuilder(
                         state,
-                        new Surroundings(marks -> state.touched(marks) || host.touched(marks), null, () -> false, named -> ResetRoom.fits(host.state().layout(), named)),
+                        new Surroundings(marks -> state.touched(marks) || host.touched(marks), null, () -> false, named -> ResetRoom.fits(host.state().layout().fits(), named)),
                         null,
                         stamp(),
                         now,

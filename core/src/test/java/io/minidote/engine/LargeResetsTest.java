@@ -1,5 +1,7 @@
 package io.minidote.engine;
 
+import io.minidote.execution.InteractiveTransaction;
+import io.minidote.crdt.Prepared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -116,6 +118,7 @@ class LargeResetsTest {
         fill(LargeResetsTest::increase);
         assertThat(a.update(new Change<>(SCORES, new ScoredSet.Operation.Reset())).toString())
                 .contains("in portions", "MINIDOTE.DEL");
+assertThat(new InteractiveTransaction(a.id, a.view, a.view.time(), _ -> false).update(SCORES, new ScoredSet.Operation.Reset())).isInstanceOf(Prepared.Refused.class);
 
         a.update(
                 new Change<>(

@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.memory.ProcessMemory;
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
 import io.minidote.clock.VectorClock;
@@ -490,7 +491,7 @@ public final class Minidote extends Database implements AutoCloseable {
                     this,
                     admission,
                     number,
-                    new InteractiveTransaction(at, view, view.at(node::now).time()));
+                    new InteractiveTransaction(at, view, view.at(node::now).time(), ProcessMemory::fitsBeside));
         }
         throw NotDone.because(response);
     }

@@ -1,5 +1,6 @@
 package io.minidote.engine.write;
 
+import io.minidote.execution.ResetRoom;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
@@ -116,7 +117,7 @@ public final class Writer {
                                 context.watches::touched,
                                 shareholder,
                                 this::allowsParts,
-                                named -> ResetRoom.fits(context.state.layout(), named)));
+                                named -> ResetRoom.fits(context.state.layout().fits(), named)));
         ids = new RequestIds(context, shared);
         evictor = new Evictor(context, this);
         parts = new PartsWriter(context, this, shared);

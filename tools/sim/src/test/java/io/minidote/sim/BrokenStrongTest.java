@@ -106,8 +106,7 @@ class BrokenStrongTest {
                                             var trial =
                                                     new InteractiveTransaction(
                                                             new ReplicaId("trial", 0),
-                                                            view,
-                                                            view.time());
+                                                            view, view.time(), _ -> true);
                                             var outcome =
                                                     Decision.read(commands.getFirst())
                                                             .intent(_ -> "0")

@@ -1,6 +1,6 @@
-package io.minidote.engine.write;
+package io.minidote.execution;
 
-import io.minidote.store.Layout;
+import java.util.function.LongPredicate;
 
 /// The memory for a reset that names elements, such as incremented or expiring fields.
 public final class ResetRoom {
@@ -13,7 +13,8 @@ public final class ResetRoom {
 
     private ResetRoom() {}
 
-    public static boolean fits(Layout layout, long named) {
-        return named <= ALWAYS || layout.fits().test(named * ELEMENT);
+    /// @param room whether the process has room for this many more bytes
+    public static boolean fits(LongPredicate room, long named) {
+        return named <= ALWAYS || room.test(named * ELEMENT);
     }
 }
