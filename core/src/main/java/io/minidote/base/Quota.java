@@ -2,7 +2,8 @@ package io.minidote.base;
 
 /// The number of keys or short elements that one step of background work may still change.
 public final class Quota {
-    /// An object may always change this many elements. So each step advances, also in nested objects.
+    /// An object may always change this many elements. So each step advances, also in nested
+    /// objects.
     private static final int ALWAYS = 16;
 
     private int left;

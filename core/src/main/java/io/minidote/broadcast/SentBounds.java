@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 ///
 /// The reachable members are told the bound for the silent replicas, with a time. They may then
 /// remove content that has expired by that time and lies beyond the bound. So this replica sends a
-/// silent replica nothing more until that replica confirms the time. Otherwise it could show content
-/// that the members have removed.
+/// silent replica nothing more until that replica confirms the time. Otherwise it could show
+/// content that the members have removed.
 public final class SentBounds {
 
     private static final class Peer {

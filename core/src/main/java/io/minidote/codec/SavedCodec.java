@@ -1,6 +1,5 @@
 package io.minidote.codec;
 
-import io.minidote.image.ImageReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
@@ -15,6 +14,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
+import io.minidote.image.ImageReader;
 import io.minidote.membership.Membership;
 import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;

@@ -1,14 +1,14 @@
 package io.minidote.crdt;
 
-import io.minidote.clock.VectorClock;
-import java.util.Set;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.function.Supplier;
 
@@ -99,7 +99,12 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     /// collection does so without a changed copy of itself.
     ///
     /// @return false if that state is the empty one
-    default boolean writeStable(S state, VectorClock stable, Set<ReplicaId> origins, VectorClock known, CausalWriter out) {
+    default boolean writeStable(
+            S state,
+            VectorClock stable,
+            Set<ReplicaId> origins,
+            VectorClock known,
+            CausalWriter out) {
         var rest = state.stabilize(stable).withoutUndone(origins, known);
         writeState(rest, out);
         return !rest.equals(empty());

@@ -53,7 +53,8 @@ record FieldResets(Fields base, boolean dropsLives) {
         }
         var resets = new ArrayList<Field.Effect<?, ?, ?>>();
         base.objects()
-                .resets().forEachNamed((field, object) -> {
+                .resets()
+                .forEachNamed((field, object) -> {
                     if (!dropsLives || field.type() != Expiry.TYPE) {
                         addReset(field, object, self, resets);
                     }
@@ -73,10 +74,12 @@ record FieldResets(Fields base, boolean dropsLives) {
             return rest.change(rest.living(), (_, object) -> withoutSeen(object, stamp));
         }
         if (base.objects()
-                .resets().keepsMany(stamp, resets.size() + (dropsLives ? base.dues().dues().size() : 0L))) {
+                .resets()
+                .keepsMany(stamp, resets.size() + (dropsLives ? base.dues().dues().size() : 0L))) {
             var rest = base.apply(resets, stamp);
             return rest.objects()
-                    .resets().changeAll(
+                    .resets()
+                    .changeAll(
                             (_, object) -> withoutSeen(object, stamp), rest, FieldEditor::change);
         }
         var applying =
@@ -103,7 +106,8 @@ record FieldResets(Fields base, boolean dropsLives) {
         var named = resets.stream().<Field<?, ?, ?>>map(Field.Effect::field).toList();
         var left = new ArrayList<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>>();
         base.objects()
-                .resets().forEachLeftBy(
+                .resets()
+                .forEachLeftBy(
                         stamp,
                         (field, object) -> {
                             var rest = withoutSeen(object, stamp);
@@ -153,11 +157,14 @@ record FieldResets(Fields base, boolean dropsLives) {
     /// See [Crdt#stabilize].
     Fields stabilize(VectorClock stable, Quota quota) {
         if (base.objects().size() > quota.left() || !base.objects().isMostlyDue(stable)) {
-            return base.change(base.objects().awaiting(stable, quota), (_, object) -> object.stabilize(stable, quota));
+            return base.change(
+                    base.objects().awaiting(stable, quota),
+                    (_, object) -> object.stabilize(stable, quota));
         }
         var left = new ArrayList<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>>();
-quota.spend(base.objects().size());
-        base.objects().forEach((field, object) -> keep(field, object.stabilize(stable, quota), left));
+        quota.spend(base.objects().size());
+        base.objects()
+                .forEach((field, object) -> keep(field, object.stabilize(stable, quota), left));
         return of(left);
     }
 }

@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import java.util.Set;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -17,6 +16,7 @@ import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -189,11 +189,16 @@ public record GrowOnlyMap(Fields fields)
         }
 
         @Override
-public boolean writeStable(GrowOnlyMap state, VectorClock stable, Set<ReplicaId> origins, VectorClock known, CausalWriter out) {
-return state.fields.objects().write(object -> object.stabilize(stable), out);
-}
+        public boolean writeStable(
+                GrowOnlyMap state,
+                VectorClock stable,
+                Set<ReplicaId> origins,
+                VectorClock known,
+                CausalWriter out) {
+            return state.fields.objects().write(object -> object.stabilize(stable), out);
+        }
 
-@Override
+        @Override
         public void writeImage(GrowOnlyMap state, ImageWriter image) {
             state.fields().writeImage(image);
         }

@@ -1,7 +1,7 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Quota;
 import io.minidote.base.Bytes;
+import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
@@ -158,8 +158,8 @@ public record JsonDocument(Content content, Shortening shortening)
     @Override
     public JsonDocument stabilize(VectorClock stable, Quota quota) {
         var rest = content.stabilize(stable, quota);
-var isCutShort = quota.isSpent() && rest.awaitsStability().anyMatch(stable::contains);
-return with(rest, isCutShort ? shortening : shortening.stabilize(stable));
+        var isCutShort = quota.isSpent() && rest.awaitsStability().anyMatch(stable::contains);
+        return with(rest, isCutShort ? shortening : shortening.stabilize(stable));
     }
 
     @Override

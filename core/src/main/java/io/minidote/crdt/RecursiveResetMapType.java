@@ -1,16 +1,16 @@
 package io.minidote.crdt;
 
-import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
-import java.util.Set;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.List;
+import java.util.Set;
 
 /// The operations and the codec of a [RecursiveResetMap].
 final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operation, Effect> {
@@ -124,14 +124,25 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     }
 
     @Override
-public boolean writeStable(RecursiveResetMap state, VectorClock stable, Set<ReplicaId> origins, VectorClock known, CausalWriter out) {
-return state.fields().objects().write(object -> {
-Crdt<?, ?, ?> rest = object.stabilize(stable);
-return rest.awaitsStability().anyMatch(known::contains) ? rest.withoutUndone(origins, known) : rest;
-}, out);
-}
+    public boolean writeStable(
+            RecursiveResetMap state,
+            VectorClock stable,
+            Set<ReplicaId> origins,
+            VectorClock known,
+            CausalWriter out) {
+        return state.fields()
+                .objects()
+                .write(
+                        object -> {
+                            Crdt<?, ?, ?> rest = object.stabilize(stable);
+                            return rest.awaitsStability().anyMatch(known::contains)
+                                    ? rest.withoutUndone(origins, known)
+                                    : rest;
+                        },
+                        out);
+    }
 
-@Override
+    @Override
     public void writeImage(RecursiveResetMap state, ImageWriter image) {
         state.fields().writeImage(image);
     }

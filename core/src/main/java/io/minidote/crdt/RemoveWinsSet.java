@@ -1,9 +1,9 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Quota;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.base.PersistentMap;
+import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;

@@ -1,8 +1,8 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Quota;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
+import io.minidote.base.Quota;
 import io.minidote.base.TreeEditor;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.ScoredSet.Effect;
@@ -46,7 +46,7 @@ final class ScoreEditor {
     /// See [Crdt#stabilize].
     static ScoredSet stabilize(ScoredSet set, VectorClock stable, Quota quota) {
         if (set.members().size() <= quota.left() && set.members().isMostlyDue(stable)) {
-quota.spend(set.members().size());
+            quota.spend(set.members().size());
             var rest = new ScoreEditor(ScoredSet.EMPTY);
             set.members()
                     .forEach((member, score) ->

@@ -1,8 +1,8 @@
 package io.minidote.crdt;
 
-import io.minidote.base.Quota;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
+import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
@@ -371,11 +371,12 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     private List<Seen> increased() {
         var increased = new ArrayList<Seen>();
-        members.resets().forEachNamed((member, score) -> {
-            if (score.adjusted().totals().live()) {
-                increased.add(new Seen(member, score.adjusted().totals().seen()));
-            }
-        });
+        members.resets()
+                .forEachNamed((member, score) -> {
+                    if (score.adjusted().totals().live()) {
+                        increased.add(new Seen(member, score.adjusted().totals().seen()));
+                    }
+                });
         increased.sort(Comparator.comparing(Seen::member));
         return increased;
     }
@@ -478,9 +479,11 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
             return members.resets().changeAll(rule, this, ScoreEditor::changeAll);
         }
         var rest = new ScoreEditor(EMPTY);
-        members.resets().forEachLeftBy(
-                stamp,
-                (member, score) -> rest.put(member, MemberScore.NONE, rule.apply(member, score)));
+        members.resets()
+                .forEachLeftBy(
+                        stamp,
+                        (member, score) ->
+                                rest.put(member, MemberScore.NONE, rule.apply(member, score)));
         return rest.build();
     }
 

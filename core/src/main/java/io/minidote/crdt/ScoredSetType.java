@@ -1,13 +1,12 @@
 package io.minidote.crdt;
 
-import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
-import java.util.Set;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.ScoredSet.Added;
 import io.minidote.crdt.ScoredSet.AddedIf;
 import io.minidote.crdt.ScoredSet.Condition;
@@ -28,6 +27,7 @@ import io.minidote.image.ImageWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 
@@ -375,11 +375,19 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     }
 
     @Override
-public boolean writeStable(ScoredSet state, VectorClock stable, Set<ReplicaId> origins, VectorClock known, CausalWriter out) {
-return state.members().write(score -> MemberScore.of(ScoreEditor.stabilize(score.adjusted(), stable)), out);
-}
+    public boolean writeStable(
+            ScoredSet state,
+            VectorClock stable,
+            Set<ReplicaId> origins,
+            VectorClock known,
+            CausalWriter out) {
+        return state.members()
+                .write(
+                        score -> MemberScore.of(ScoreEditor.stabilize(score.adjusted(), stable)),
+                        out);
+    }
 
-@Override
+    @Override
     public void writeImage(ScoredSet state, ImageWriter image) {
         EntryImage.write(state.members(), image);
         image.tree(state.ranks());

@@ -1,6 +1,5 @@
 package io.minidote.execution;
 
-import io.minidote.codec.ChunkResult;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.SharedBytes;
@@ -8,6 +7,7 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.ChunkResult;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.SavedCodec;
 import io.minidote.membership.Upgrade;
@@ -136,16 +136,16 @@ public final class InPlaceMerge {
             return false;
         }
         MergeRefused.requireRoom(fits, chunk.get().length());
-return switch (reader.acceptWithin(chunk.get(), fits)) {
-case ChunkResult.Accepted _ -> true;
-case ChunkResult.NoRoom _ -> throw MergeRefused.ofRoom();
-case ChunkResult.Malformed(var why) -> throw malformed(why);
-};
-}
+        return switch (reader.acceptWithin(chunk.get(), fits)) {
+            case ChunkResult.Accepted _ -> true;
+            case ChunkResult.NoRoom _ -> throw MergeRefused.ofRoom();
+            case ChunkResult.Malformed(var why) -> throw malformed(why);
+        };
+    }
 
-private static MergeRefused malformed(String why) {
-return new MergeRefused(MergeRefused.Kind.INPUT, "its data is malformed: " + why);
-}
+    private static MergeRefused malformed(String why) {
+        return new MergeRefused(MergeRefused.Kind.INPUT, "its data is malformed: " + why);
+    }
 
     private static <T> T value(Decoded<T> decoded) {
         if (decoded instanceof Decoded.Value<T>(var value)) {

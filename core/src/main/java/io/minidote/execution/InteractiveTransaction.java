@@ -1,6 +1,5 @@
 package io.minidote.execution;
 
-import java.util.function.LongPredicate;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -27,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.LongPredicate;
 
 /// An interactive transaction before its commit. Its operations run on the view that is kept for
 /// it, so that it sees its own changes. The commit runs [#intent], which repeats all of them.
@@ -80,7 +80,8 @@ public final class InteractiveTransaction implements Writing {
         builder =
                 new TransactionBuilder(
                         new OfView(view),
-                        new Surroundings(_ -> true, null, () -> false, named -> ResetRoom.fits(room, named)),
+                        new Surroundings(
+                                _ -> true, null, () -> false, named -> ResetRoom.fits(room, named)),
                         null,
                         new Stamp(first, first, view.clock(), now),
                         now,

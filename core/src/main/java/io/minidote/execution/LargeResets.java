@@ -26,7 +26,8 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
             "not enough memory to remove this many incremented or expiring elements at once;"
                     + " remove them in portions";
 
-    private static final String OR_WIN = ", or use MINIDOTE.DEL, which also discards concurrent updates";
+    private static final String OR_WIN =
+            ", or use MINIDOTE.DEL, which also discards concurrent updates";
 
     /// Whether the effect of an operation may name elements that the operation does not.
     static boolean names(Object operation) {

@@ -140,14 +140,23 @@ final class Stabilizer {
         if (filed.size() > 0) {
             var due = filed.due(stable, quota.left());
             isBehind = due.size() >= quota.left();
-            sweep(state, due.stream().map(Location::of).filter(listed::add).toList(), stable, false, quota);
+            sweep(
+                    state,
+                    due.stream().map(Location::of).filter(listed::add).toList(),
+                    stable,
+                    false,
+                    quota);
         }
     }
 
     /// @param keys listed ones
     /// @param listsAgain whether a key that stays unstable has changed since it was listed
     private void sweep(
-            WorkingState state, List<Location> keys, VectorClock stable, boolean listsAgain, Quota quota) {
+            WorkingState state,
+            List<Location> keys,
+            VectorClock stable,
+            boolean listsAgain,
+            Quota quota) {
         for (var from = 0; from < keys.size(); from += TOGETHER) {
             if (quota.isSpent()) {
                 postponed.addAll(keys.subList(from, keys.size()));
@@ -159,14 +168,14 @@ final class Stabilizer {
             for (var key : some) {
                 var before = state.slot(key);
                 var after = before.stabilize(stable, quota);
-quota.spend(1);
+                quota.spend(1);
                 if (after != before) {
                     state.put(key, before, after);
                     hasDropped = true;
                 }
                 if (quota.isSpent() && after.awaitsAny(stable)) {
-postponed.add(key);
-} else if (listsAgain && after.isUnstable()) {
+                    postponed.add(key);
+                } else if (listsAgain && after.isUnstable()) {
                     latest.add(key);
                 } else {
                     file(state, key, after);

@@ -80,17 +80,20 @@ public final class StrongWrites {
                 || request.keys.open(key.bucket(), key.key()).newest.has(TwoPhaseSet.TYPE)) {
             return null;
         }
-for (var type : request.types(key.bucket(), key.key())) {
-if (reset(Location.of(key).object(type)) instanceof Prepared.Refused<?>(var why)) {
-return Prepared.refused(why);
-}
-}
-return (Prepared<E>) Prepared.as(Deletions.Operation.DELETE);
-}
+        for (var type : request.types(key.bucket(), key.key())) {
+            if (reset(Location.of(key).object(type)) instanceof Prepared.Refused<?>(var why)) {
+                return Prepared.refused(why);
+            }
+        }
+        return (Prepared<E>) Prepared.as(Deletions.Operation.DELETE);
+    }
 
-private <S extends Crdt<S, O, E>, O, E> Prepared<E> reset(Key<S, O, E> key) {
-return key.type().reset().map(reset -> request.update(key, reset)).orElseGet(Prepared::nothing);
-}
+    private <S extends Crdt<S, O, E>, O, E> Prepared<E> reset(Key<S, O, E> key) {
+        return key.type()
+                .reset()
+                .map(reset -> request.update(key, reset))
+                .orElseGet(Prepared::nothing);
+    }
 
     /// Notes an operation before it is prepared.
     ///

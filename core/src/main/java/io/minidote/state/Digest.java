@@ -78,8 +78,8 @@ public final class Digest {
             out.writeVarint(DataTypes.number(type));
             out.writeBytes(object.key().key());
             if (!type.writeStable(object.state(), stable, origins, clock, out)) {
-return;
-}
+                return;
+            }
             out.drain();
             var hash = sha.digest();
             high += word(hash, 0);

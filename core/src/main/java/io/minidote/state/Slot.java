@@ -1,8 +1,8 @@
 package io.minidote.state;
 
-import io.minidote.base.Quota;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
+import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.HybridTime;

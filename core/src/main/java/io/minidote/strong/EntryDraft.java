@@ -1,6 +1,5 @@
 package io.minidote.strong;
 
-import io.minidote.execution.ResetRoom;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -15,6 +14,7 @@ import io.minidote.codec.GrowingFrame;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.execution.DraftedState;
 import io.minidote.execution.Expired;
+import io.minidote.execution.ResetRoom;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
@@ -123,7 +123,11 @@ final class EntryDraft {
         var builder =
                 new TransactionBuilder(
                         state,
-                        new Surroundings(marks -> state.touched(marks) || host.touched(marks), null, () -> false, named -> ResetRoom.fits(host.state().layout().fits(), named)),
+                        new Surroundings(
+                                marks -> state.touched(marks) || host.touched(marks),
+                                null,
+                                () -> false,
+                                named -> ResetRoom.fits(host.state().layout().fits(), named)),
                         null,
                         stamp(),
                         now,

@@ -1,8 +1,8 @@
 package io.minidote.transfer;
 
-import io.minidote.codec.ChunkResult;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.codec.ChunkResult;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
@@ -70,16 +70,18 @@ public final class StateLoader {
         if (reader == null) {
             return Optional.empty();
         }
-switch (reader.acceptWithin(chunk, layout.fits())) {
-case ChunkResult.Accepted _ -> {}
-case ChunkResult.NoRoom _ -> {
-reader = null;
-return Optional.empty();
-}
-case ChunkResult.Malformed(var why) -> {
-return failure(Input.FetchFailed.Cause.DAMAGE, "its chunk %d is malformed: %s".formatted(chunks, why));
-}
-}
+        switch (reader.acceptWithin(chunk, layout.fits())) {
+            case ChunkResult.Accepted _ -> {}
+            case ChunkResult.NoRoom _ -> {
+                reader = null;
+                return Optional.empty();
+            }
+            case ChunkResult.Malformed(var why) -> {
+                return failure(
+                        Input.FetchFailed.Cause.DAMAGE,
+                        "its chunk %d is malformed: %s".formatted(chunks, why));
+            }
+        }
         if (chunks++ == 0) {
             header = header(chunk);
         }

@@ -100,7 +100,10 @@ class LargeMapResetTest {
     void assignedStringsAreNotNamed() {
         fill();
         assertThat(encode(new Operation.Reset(), 2).toArray()).containsExactly(3, 0);
-        map.fields().objects().resets().forEachLeftBy(next(A), (field, _) -> fail("reads " + field));
+        map.fields()
+                .objects()
+                .resets()
+                .forEachLeftBy(next(A), (field, _) -> fail("reads " + field));
     }
 
     @Test

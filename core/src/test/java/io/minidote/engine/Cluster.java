@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import java.util.function.LongPredicate;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
@@ -49,6 +48,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /// A few replicas in one thread, for facts about them: time passes and messages arrive when the
@@ -330,7 +330,9 @@ final class Cluster {
                                         merge.plan(),
                                         source,
                                         layout,
-                                        bytes -> fitsInPlace.test(bytes) && (fitsByKeys || !source.readsOwn))
+                                        bytes ->
+                                                fitsInPlace.test(bytes)
+                                                        && (fitsByKeys || !source.readsOwn))
                                 .run();
                 adopt(result.state());
                 replays.add(result.isReplayed());

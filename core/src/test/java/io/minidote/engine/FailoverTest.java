@@ -150,7 +150,9 @@ class FailoverTest extends RemovalScenario {
         start(a, FailoverSettings.USUAL);
         assertThat(a.notes).noneMatch(note -> note.contains("without having caught up"));
         pass(3_000);
-        assertThat(a.notes).containsOnlyOnce("serving clients without having caught up with b, c: not reachable");
+        assertThat(a.notes)
+                .containsOnlyOnce(
+                        "serving clients without having caught up with b, c: not reachable");
         assertThat(a.update(increment(1))).isInstanceOf(Response.Updated.class);
         assertThat(a.ask(Input.Barrier::new)).isInstanceOf(Response.Covered.class);
     }

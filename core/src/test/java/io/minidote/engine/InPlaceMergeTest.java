@@ -1,12 +1,11 @@
 package io.minidote.engine;
 
-import java.util.stream.IntStream;
-import io.minidote.crdt.GrowOnlySet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
@@ -19,6 +18,7 @@ import io.minidote.state.MemoryLimit;
 import io.minidote.store.Layout;
 import java.util.List;
 import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -240,8 +240,12 @@ class InPlaceMergeTest extends TransferScenario {
         b.restart();
         cluster.settle();
         cluster.cut("a", "b");
-        var elements = IntStream.range(0, 6_000).mapToObj(i -> Bytes.of(i + "v".repeat(40))).toList();
-        a.update(new Change<>(new Key<>(BUCKET, BUCKET, GrowOnlySet.TYPE), new GrowOnlySet.Operation.Add(elements)));
+        var elements =
+                IntStream.range(0, 6_000).mapToObj(i -> Bytes.of(i + "v".repeat(40))).toList();
+        a.update(
+                new Change<>(
+                        new Key<>(BUCKET, BUCKET, GrowOnlySet.TYPE),
+                        new GrowOnlySet.Operation.Add(elements)));
         a.prune();
 
         healFor(10);

@@ -1,7 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.execution.InteractiveTransaction;
-import io.minidote.crdt.Prepared;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -9,10 +7,12 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.execution.InteractiveTransaction;
 import io.minidote.replica.Change;
 import io.minidote.replica.Response;
 import io.minidote.state.Digest;
@@ -118,7 +118,10 @@ class LargeResetsTest {
         fill(LargeResetsTest::increase);
         assertThat(a.update(new Change<>(SCORES, new ScoredSet.Operation.Reset())).toString())
                 .contains("in portions", "MINIDOTE.DEL");
-assertThat(new InteractiveTransaction(a.id, a.view, a.view.time(), _ -> false).update(SCORES, new ScoredSet.Operation.Reset())).isInstanceOf(Prepared.Refused.class);
+        assertThat(
+                        new InteractiveTransaction(a.id, a.view, a.view.time(), _ -> false)
+                                .update(SCORES, new ScoredSet.Operation.Reset()))
+                .isInstanceOf(Prepared.Refused.class);
 
         a.update(
                 new Change<>(

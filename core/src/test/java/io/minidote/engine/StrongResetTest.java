@@ -41,13 +41,26 @@ class StrongResetTest extends StrongScenario {
     @Test
     void itIsRefusedAndChangesNothing() {
         for (var from = 0; from < MEMBERS; from += 2_000) {
-            var _ = run(IntStream.range(from, from + 2_000)
-                    .<Change<?, ?, ?>>mapToObj(i -> new Change<>(SCORES, new ScoredSet.Operation.Increase(Bytes.of(i), 1)))
-                    .toList());
+            var _ =
+                    run(
+                            IntStream.range(from, from + 2_000)
+                                    .<Change<?, ?, ?>>mapToObj(i ->
+                                            new Change<>(
+                                                    SCORES,
+                                                    new ScoredSet.Operation.Increase(
+                                                            Bytes.of(i), 1)))
+                                    .toList());
         }
 
-        assertThat(run(List.of(new Change<>(SCORES, new ScoredSet.Operation.Reset())))).isEqualTo("Refused");
-        assertThat(run(List.of(new Change<>(new Key<>(BUCKET, SCORES.key(), Deletions.TYPE), Deletions.Operation.DELETE)))).isEqualTo("Refused");
+        assertThat(run(List.of(new Change<>(SCORES, new ScoredSet.Operation.Reset()))))
+                .isEqualTo("Refused");
+        assertThat(
+                        run(
+                                List.of(
+                                        new Change<>(
+                                                new Key<>(BUCKET, SCORES.key(), Deletions.TYPE),
+                                                Deletions.Operation.DELETE))))
+                .isEqualTo("Refused");
         assertThat(b.view.read(SCORES).size()).isEqualTo(MEMBERS);
     }
 }

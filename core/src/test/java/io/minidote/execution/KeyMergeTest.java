@@ -1,6 +1,5 @@
 package io.minidote.execution;
 
-import io.minidote.codec.ChunkResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +13,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.ChunkResult;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
@@ -350,18 +350,23 @@ class KeyMergeTest {
 
     @Test
     void aDocumentThatBothSidesHaveReplacedMergesAsText() {
-        var common = new Side<>(JsonDocument.TYPE, JsonDocument.EMPTY, VectorClock.EMPTY).with("a", replacement(1));
+        var common =
+                new Side<>(JsonDocument.TYPE, JsonDocument.EMPTY, VectorClock.EMPTY)
+                        .with("a", replacement(1));
         var here = common.with("a", replacement(2));
         var there = common.with("b", replacement(3));
         var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
-        var both = new Side<>(common.type, here.merge(there, _ -> false), here.clock.join(there.clock));
+        var both =
+                new Side<>(
+                        common.type, here.merge(there, _ -> false), here.clock.join(there.clock));
 
         assertThat(both.state.value()).isEqualTo(there.state.value());
         assertThat(both.state.weight()).isLessThan(3 * common.state.weight());
         var saved = both.reloaded(new SharedBytes());
         for (var side : List.of(here, there, both)) {
-            var later = new Side<>(side.type, side.state, side.clock.with(new ReplicaId("c", 1), 1));
+            var later =
+                    new Side<>(side.type, side.state, side.clock.with(new ReplicaId("c", 1), 1));
             var before = threads.getCurrentThreadAllocatedBytes();
             assertThat(later.merge(saved, _ -> false).equals(both.state)).isTrue();
             assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(5 << 20);
@@ -372,13 +377,17 @@ class KeyMergeTest {
     @Test
     void theMergeOfADocumentIsRefusedWithoutRoomForItsHiddenElements() {
         var empty = new Side<>(JsonDocument.TYPE, JsonDocument.EMPTY, VectorClock.EMPTY);
-        var array = new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of("[" + "1,".repeat(5_000) + "1]"));
+        var array =
+                new JsonOperation.Assign(
+                        JsonPlace.ROOT, JsonText.of("[" + "1,".repeat(5_000) + "1]"));
         var edit = new JsonOperation.Assign(JsonPlace.ROOT.element(0), JsonText.of("2"));
         var here = empty.with("a", array).with("a", edit);
         var there = empty.with("b", array).with("b", edit);
 
         assertThatThrownBy(() -> here.merge(there, _ -> false))
-                .isInstanceOfSatisfying(MergeRefused.class, it -> assertThat(it.kind()).isEqualTo(MergeRefused.Kind.ROOM));
+                .isInstanceOfSatisfying(
+                        MergeRefused.class,
+                        it -> assertThat(it.kind()).isEqualTo(MergeRefused.Kind.ROOM));
         assertThat(here.merge(there, _ -> true).value()).isEqualTo(there.state.value());
     }
 }

@@ -19,7 +19,6 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RemoveWinsSet;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.StringValue;
-import io.minidote.state.Location;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.json.JsonPlace;
@@ -28,6 +27,7 @@ import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.state.DedupWindow;
 import io.minidote.state.Digest;
+import io.minidote.state.Location;
 import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.View;
@@ -52,7 +52,13 @@ class StabilizerTest {
 
     private final WorkingState state =
             new WorkingState(
-                    new View(VectorClock.EMPTY, VectorClock.EMPTY, HybridTime.ZERO, Objects.NONE, Membership.NONE, RememberedReplies.NONE),
+                    new View(
+                            VectorClock.EMPTY,
+                            VectorClock.EMPTY,
+                            HybridTime.ZERO,
+                            Objects.NONE,
+                            Membership.NONE,
+                            RememberedReplies.NONE),
                     DedupWindow.USUAL,
                     Release.ASSUMED);
 
@@ -69,32 +75,63 @@ class StabilizerTest {
             var dot = new Dot(replica, clock.get(replica) + 1);
             clock = clock.with(dot);
             var effect = ((Prepared.Effect<E>) before.prepare(operation, replica)).effect();
-            state.put(key, state.get(key).apply(effect, new Stamp(dot, dot, seen, new HybridTime(clock.total()))));
+            state.put(
+                    key,
+                    state.get(key)
+                            .apply(
+                                    effect,
+                                    new Stamp(dot, dot, seen, new HybridTime(clock.total()))));
         }
     }
 
-    private <S extends Crdt<S, O, E>, O, E> void contest(DataType<S, O, E> type, IntFunction<O> operation) {
+    private <S extends Crdt<S, O, E>, O, E> void contest(
+            DataType<S, O, E> type, IntFunction<O> operation) {
         IntStream.range(0, ELEMENTS).forEach(i -> update(0, type, operation.apply(i), "a", "b"));
     }
 
     private static RecursiveResetMap.Operation field(int number, StringValue.Operation operation) {
-        return new RecursiveResetMap.Operation.Update(new Field<>(Bytes.of(number), StringValue.TYPE).change(operation));
+        return new RecursiveResetMap.Operation.Update(
+                new Field<>(Bytes.of(number), StringValue.TYPE).change(operation));
     }
 
     private void fill(String shape) {
         switch (shape) {
-            case "keys" -> IntStream.range(0, ELEMENTS).forEach(i -> update(i, StringValue.TYPE, ASSIGN, "a", "b"));
+            case "keys" ->
+                    IntStream.range(0, ELEMENTS)
+                            .forEach(i -> update(i, StringValue.TYPE, ASSIGN, "a", "b"));
             case "hash" -> contest(RecursiveResetMap.TYPE, i -> field(i, ASSIGN));
             case "deleted hash" -> {
-                contest(RecursiveResetMap.TYPE, i -> field(i, new StringValue.Operation.Increment(1)));
+                contest(
+                        RecursiveResetMap.TYPE,
+                        i -> field(i, new StringValue.Operation.Increment(1)));
                 update(0, RecursiveResetMap.TYPE, new RecursiveResetMap.Operation.Reset(), "a");
             }
-            case "inner hash" -> contest(GrowOnlyMap.TYPE, i -> new Field<>(NAME, RecursiveResetMap.TYPE).change(field(i, ASSIGN)));
-            case "sorted set" -> contest(ScoredSet.TYPE, i -> new ScoredSet.Operation.Add(Map.of(Bytes.of(i), new ScoredSet.Score(i))));
-            case "set" -> contest(RemoveWinsSet.TYPE, i -> new RemoveWinsSet.Operation.Remove(List.of(Bytes.of(i))));
+            case "inner hash" ->
+                    contest(
+                            GrowOnlyMap.TYPE,
+                            i ->
+                                    new Field<>(NAME, RecursiveResetMap.TYPE)
+                                            .change(field(i, ASSIGN)));
+            case "sorted set" ->
+                    contest(
+                            ScoredSet.TYPE,
+                            i ->
+                                    new ScoredSet.Operation.Add(
+                                            Map.of(Bytes.of(i), new ScoredSet.Score(i))));
+            case "set" ->
+                    contest(
+                            RemoveWinsSet.TYPE,
+                            i -> new RemoveWinsSet.Operation.Remove(List.of(Bytes.of(i))));
             default -> {
-                update(0, JsonDocument.TYPE, new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of("[" + "0,".repeat(ELEMENTS) + "0]")), "a");
-                contest(JsonDocument.TYPE, i -> new JsonOperation.Assign(JsonPlace.ROOT.element(i), JsonText.of("1")));
+                update(
+                        0,
+                        JsonDocument.TYPE,
+                        new JsonOperation.Assign(
+                                JsonPlace.ROOT, JsonText.of("[" + "0,".repeat(ELEMENTS) + "0]")),
+                        "a");
+                contest(
+                        JsonDocument.TYPE,
+                        i -> new JsonOperation.Assign(JsonPlace.ROOT.element(i), JsonText.of("1")));
             }
         }
     }
@@ -104,7 +141,16 @@ class StabilizerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"keys", "hash", "deleted hash", "inner hash", "sorted set", "set", "document"})
+    @ValueSource(
+            strings = {
+                "keys",
+                "hash",
+                "deleted hash",
+                "inner hash",
+                "sorted set",
+                "set",
+                "document"
+            })
     void filedMetadataIsDroppedInSeveralSteps(String shape) {
         fill(shape);
         for (var i = 0; i < 20; i++) {
@@ -140,11 +186,14 @@ class StabilizerTest {
         var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
         var allocated = new long[2];
         var hasher =
-                new Digest.Hasher(clock, clock, () -> {
-                    var now = threads.getCurrentThreadAllocatedBytes();
-                    allocated[1] = Math.max(allocated[1], now - allocated[0]);
-                    allocated[0] = now;
-                });
+                new Digest.Hasher(
+                        clock,
+                        clock,
+                        () -> {
+                            var now = threads.getCurrentThreadAllocatedBytes();
+                            allocated[1] = Math.max(allocated[1], now - allocated[0]);
+                            allocated[0] = now;
+                        });
         allocated[0] = threads.getCurrentThreadAllocatedBytes();
 
         var _ = hasher.hash(NAME, NAME, state.slot(new Location(NAME, NAME)));

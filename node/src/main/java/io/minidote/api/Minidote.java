@@ -1,6 +1,5 @@
 package io.minidote.api;
 
-import io.minidote.memory.ProcessMemory;
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
 import io.minidote.clock.VectorClock;
@@ -11,6 +10,7 @@ import io.minidote.limit.Allowance;
 import io.minidote.limit.Limit;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.link.PeerAddress;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.node.Administration;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
@@ -491,7 +491,8 @@ public final class Minidote extends Database implements AutoCloseable {
                     this,
                     admission,
                     number,
-                    new InteractiveTransaction(at, view, view.at(node::now).time(), ProcessMemory::fitsBeside));
+                    new InteractiveTransaction(
+                            at, view, view.at(node::now).time(), ProcessMemory::fitsBeside));
         }
         throw NotDone.because(response);
     }

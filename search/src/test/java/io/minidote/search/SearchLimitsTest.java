@@ -355,9 +355,11 @@ class SearchLimitsTest {
     /// The row is never held, so only its loading can notice its size.
     @Test
     void theFieldsOfOneHashCountWhileTheyAreLoaded() throws IOException {
-        site.call("EVAL `for i = 1, 3000 do redis.call('HSET', 'large', 'n', 1, string.rep('f', 2000) .. i, 1) end` 0");
+        site.call(
+                "EVAL `for i = 1, 3000 do redis.call('HSET', 'large', 'n', 1, string.rep('f', 2000) .. i, 1) end` 0");
 
-        assertThat(site.call("FT.AGGREGATE i * TIMEOUT 0 LOAD * FILTER @n>1")).startsWith("-The results exceed search.memory");
+        assertThat(site.call("FT.AGGREGATE i * TIMEOUT 0 LOAD * FILTER @n>1"))
+                .startsWith("-The results exceed search.memory");
         assertThat(site.call("FT.SEARCH i * TIMEOUT 0 RETURN 1 n")).isEqualTo("[1 large [n 1]]");
     }
 }

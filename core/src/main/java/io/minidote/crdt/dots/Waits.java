@@ -1,7 +1,7 @@
 package io.minidote.crdt.dots;
 
-import io.minidote.base.Quota;
 import io.minidote.base.PersistentSortedSet;
+import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;

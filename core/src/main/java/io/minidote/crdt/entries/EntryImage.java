@@ -68,7 +68,14 @@ public final class EntryImage {
             waits.add(wait);
         }
         return empty.changed(
-                tree, numbers, base, large.build(), Waits.of(waits), readBound(image), null, EntryMap.UNCOUNTED);
+                tree,
+                numbers,
+                base,
+                large.build(),
+                Waits.of(waits),
+                readBound(image),
+                null,
+                EntryMap.UNCOUNTED);
     }
 
     private static EntryBound readBound(ImageReader image) {

@@ -1,11 +1,10 @@
 package io.minidote.crdt.entries;
 
-import java.util.function.UnaryOperator;
-import io.minidote.base.Quota;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.PersistentSortedSet;
+import io.minidote.base.Quota;
 import io.minidote.base.TreeCursor;
 import io.minidote.base.TreeEditor;
 import io.minidote.base.TreeEntry;
@@ -15,7 +14,6 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Waits;
 import io.minidote.crdt.dots.WaitsEditor;
 import java.util.ArrayList;
@@ -28,6 +26,7 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of a set, a sorted set or a map: an immutable map whose values are bytes in a
@@ -65,8 +64,8 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     /// Null in a small map from a record, which is quickly searched instead.
     private final @Nullable EntryBound bound;
 
-    /// A copy of the entries that are no [traces][EntryForm#isTrace]; null unless most entries
-    /// are traces. It does not count as weight.
+    /// A copy of the entries that are no [traces][EntryForm#isTrace]; null unless most entries are
+    /// traces. It does not count as weight.
     private final @Nullable ByteTree living;
 
     /// The number of traces; [#UNCOUNTED] in a loaded map until most entries await stability.
@@ -85,7 +84,8 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             Waits<K> waits,
             DotSet awaited,
             @Nullable EntryBound bound,
-            @Nullable ByteTree living, int traces) {
+            @Nullable ByteTree living,
+            int traces) {
         this.form = form;
         this.tree = tree;
         this.numbers = numbers;
@@ -95,7 +95,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         this.awaited = awaited;
         this.bound = bound;
         this.living = living;
-this.traces = traces;
+        this.traces = traces;
     }
 
     public static <K extends Comparable<K> & Weighed, V extends Weighed> EntryMap<K, V> empty(
@@ -108,7 +108,9 @@ this.traces = traces;
                 PersistentMap.empty(),
                 Waits.none(),
                 DotSet.EMPTY,
-                EntryBound.NONE, null, 0);
+                EntryBound.NONE,
+                null,
+                0);
     }
 
     public int size() {
@@ -387,19 +389,32 @@ this.traces = traces;
             PersistentMap<K, V> large,
             Waits<K> waits,
             @Nullable EntryBound bound,
-            @Nullable TreeEditor living, int traces) {
+            @Nullable TreeEditor living,
+            int traces) {
         var shared = numbers;
         while (shared.size() < used.size()) {
             shared = shared.with(used.replica(shared.size() + 1));
         }
         var firsts = waits == this.waits ? awaited : waits.firsts();
-        var map = new EntryMap<>(form, tree, shared, base, large, waits, firsts, bound, null, firsts.isEmpty() ? 0 : traces);
+        var map =
+                new EntryMap<>(
+                        form,
+                        tree,
+                        shared,
+                        base,
+                        large,
+                        waits,
+                        firsts,
+                        bound,
+                        null,
+                        firsts.isEmpty() ? 0 : traces);
         var indexed = bound == null && tree.isSmall() ? null : map.resets().indexedBound();
         var counted = map.countTraces();
-var alive = map.findLiving(living, counted);
+        var alive = map.findLiving(living, counted);
         return indexed == bound && alive == null && counted == map.traces
                 ? map
-                : new EntryMap<>(form, tree, shared, base, large, waits, firsts, indexed, alive, counted);
+                : new EntryMap<>(
+                        form, tree, shared, base, large, waits, firsts, indexed, alive, counted);
     }
 
     /// Any number of changes, in any order.
@@ -414,7 +429,7 @@ var alive = map.findLiving(living, counted);
         private @Nullable WaitsEditor<K> waits;
         private @Nullable EntryBound bound;
         private @Nullable Decoded<K, V> latest;
-private int traces;
+        private int traces;
         private boolean isChanged;
 
         private Editor(EntryMap<K, V> old) {
@@ -424,8 +439,8 @@ private int traces;
             base = old.base;
             large = old.large;
             bound = old.bound;
-latest = old.latest;
-traces = old.traces;
+            latest = old.latest;
+            traces = old.traces;
         }
 
         /// @param before the value of the key so far
@@ -460,11 +475,11 @@ traces = old.traces;
                                 old.size());
             }
             var awaited = form.awaitsStability(before);
-var awaits = form.awaitsStability(after);
-await(key, awaited, awaits);
-if (traces != UNCOUNTED) {
-traces += old.asTraces(after, awaits) - old.asTraces(before, awaited);
-}
+            var awaits = form.awaitsStability(after);
+            await(key, awaited, awaits);
+            if (traces != UNCOUNTED) {
+                traces += old.asTraces(after, awaits) - old.asTraces(before, awaited);
+            }
             latest = old.remember(latest, key, isNothing ? form.nothing(key) : after);
             isChanged = true;
         }
@@ -505,7 +520,9 @@ traces += old.asTraces(after, awaits) - old.asTraces(before, awaited);
                             base,
                             large,
                             waits == null ? old.waits : waits.build(),
-                            bound, living, traces);
+                            bound,
+                            living,
+                            traces);
             map.latest = latest;
             return map;
         }
@@ -525,21 +542,26 @@ traces += old.asTraces(after, awaits) - old.asTraces(before, awaited);
     /// @return whether that map has entries
     public boolean write(UnaryOperator<V> change, CausalWriter out) {
         var left = new int[] {size()};
-        waits.waits().forEach(wait -> {
-            var value = get(wait.key());
-            if (form.awaitsStability(value).first().filter(wait.dot()::equals).isPresent()
-                    && form.isNothing(wait.key(), change.apply(value))) {
-                left[0]--;
-            }
-            out.drain(); // its consumer may let the thread rest
-        });
+        waits.waits()
+                .forEach(wait -> {
+                    var value = get(wait.key());
+                    if (form.awaitsStability(value).first().filter(wait.dot()::equals).isPresent()
+                            && form.isNothing(wait.key(), change.apply(value))) {
+                        left[0]--;
+                    }
+                    out.drain(); // its consumer may let the thread rest
+                });
         out.writeVarint(left[0]);
-        BiConsumer<K, V> encode = (key, value) -> {
-            var rest = awaited.isEmpty() || form.awaitsStability(value).isEmpty() ? value : change.apply(value);
-            if (!form.isNothing(key, rest)) {
-                writeEntry(key, rest, out);
-            }
-        };
+        BiConsumer<K, V> encode =
+                (key, value) -> {
+                    var rest =
+                            awaited.isEmpty() || form.awaitsStability(value).isEmpty()
+                                    ? value
+                                    : change.apply(value);
+                    if (!form.isNothing(key, rest)) {
+                        writeEntry(key, rest, out);
+                    }
+                };
         tree.forEachByName(entry -> decode(entry, encode));
         return left[0] > 0;
     }
@@ -592,7 +614,9 @@ traces += old.asTraces(after, awaits) - old.asTraces(before, awaited);
                 PersistentMap.empty(),
                 waits,
                 waits.firsts(),
-null, null, UNCOUNTED);
+                null,
+                null,
+                UNCOUNTED);
     }
 
     /// The bases and the numbers of the replicas may differ.

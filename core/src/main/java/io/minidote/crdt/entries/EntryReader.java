@@ -58,7 +58,15 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
             readEntry(decoded);
         }
         var all = waits == null ? Waits.<K>none() : waits.build();
-        return empty.changed(tree.build(), entry.numbers(), base, large, all, indexedBound(), null, EntryMap.UNCOUNTED);
+        return empty.changed(
+                tree.build(),
+                entry.numbers(),
+                base,
+                large,
+                all,
+                indexedBound(),
+                null,
+                EntryMap.UNCOUNTED);
     }
 
     private EntryBound indexedBound() {

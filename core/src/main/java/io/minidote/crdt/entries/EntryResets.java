@@ -10,7 +10,8 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the entries of an [EntryMap] that a reset must name, and those that it leaves.
-public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(EntryMap<K, V> map) {
+public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
+        EntryMap<K, V> map) {
 
     /// The bound with an index if the map is large, and without one if it has become small.
     EntryBound indexedBound() {
@@ -87,7 +88,9 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
 
     /// Changes each value, in batches as [EntryMap#merge] does.
     public <T> T changeAll(
-            BiFunction<K, V, V> rule, T start, BiFunction<T, List<EntryMap.Merged<K, V>>, T> apply) {
+            BiFunction<K, V, V> rule,
+            T start,
+            BiFunction<T, List<EntryMap.Merged<K, V>>, T> apply) {
         return map.merge(EntryMap.empty(map.form), _ -> {}, rule, start, apply);
     }
 

@@ -102,11 +102,15 @@ public final class Members implements Weighed {
     /// Silences all dots that a reset has seen, of every member.
     public Members reset(Stamp stamp) {
         if (entries.resets().keepsMany(stamp, 0)) {
-            return entries.resets().changeAll((_, dots) -> dots.without(stamp::saw), this, Members::with);
+            return entries.resets()
+                    .changeAll((_, dots) -> dots.without(stamp::saw), this, Members::with);
         }
         var rest = EMPTY.entries.edit();
-        entries.resets().forEachLeftBy(
-                stamp, (member, dots) -> put(rest, member, DotSet.EMPTY, dots.without(stamp::saw)));
+        entries.resets()
+                .forEachLeftBy(
+                        stamp,
+                        (member, dots) ->
+                                put(rest, member, DotSet.EMPTY, dots.without(stamp::saw)));
         return of(rest);
     }
 

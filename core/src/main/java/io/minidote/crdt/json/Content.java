@@ -1,7 +1,7 @@
 package io.minidote.crdt.json;
 
-import io.minidote.base.Quota;
 import io.minidote.base.Bytes;
+import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -303,7 +303,8 @@ public final class Content implements Weighed {
         return whole != null && that.whole != null
                 ? whole.equals(that.whole) && notes.equals(that.notes)
                 : awaitsStability().equals(that.awaitsStability())
-                        && (SameLayout.of(node(), that.node()) || bytes().compareTo(that.bytes()) == 0);
+                        && (SameLayout.of(node(), that.node())
+                                || bytes().compareTo(that.bytes()) == 0);
     }
 
     @Override

@@ -37,11 +37,14 @@ final class SameLayout {
     }
 
     private static boolean ofLeaves(Siblings one, Siblings other) {
-        return one instanceof JsonNode left && other instanceof JsonNode right ? of(left, right) : one.equals(other);
+        return one instanceof JsonNode left && other instanceof JsonNode right
+                ? of(left, right)
+                : one.equals(other);
     }
 
     private static <T> boolean inPairs(List<T> one, List<T> other, BiPredicate<T, T> areSame) {
         var others = other.iterator();
-        return one.size() == other.size() && one.stream().allMatch(each -> areSame.test(each, others.next()));
+        return one.size() == other.size()
+                && one.stream().allMatch(each -> areSame.test(each, others.next()));
     }
 }

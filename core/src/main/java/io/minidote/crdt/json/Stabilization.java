@@ -69,10 +69,14 @@ final class Stabilization {
             quota.spend(1);
             changed =
                     changed.updateChild(
-                            ((JsonNode) child).step, (same, above) -> apply(same, above, stable, quota));
+                            ((JsonNode) child).step,
+                            (same, above) -> apply(same, above, stable, quota));
         }
-        return quota.isSpent() && (isDue(changed.children.pieces(), stable) || isDue(changed.hidden, stable))
-            ? changed : applyAtPath(changed, owner, stable);
+        return quota.isSpent()
+                        && (isDue(changed.children.pieces(), stable)
+                                || isDue(changed.hidden, stable))
+                ? changed
+                : applyAtPath(changed, owner, stable);
     }
 
     private static boolean isDue(@Nullable Siblings pieces, VectorClock stable) {

@@ -8,11 +8,11 @@ import io.minidote.broadcast.CausalBroadcast;
 import io.minidote.broadcast.DirectDependencies;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
-import io.minidote.broadcast.SentBounds;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
+import io.minidote.broadcast.SentBounds;
 import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.Tagged;
 import io.minidote.broadcast.Transit;
@@ -212,7 +212,8 @@ public final class ReplicaContext {
         outbox.begin(view());
         watches.published(published(), outbox::emit);
         phase = phaseOf(published().membership());
-        sentBounds = Optional.of(new SentBounds(published().clock(), this::accepts, this::compares));
+        sentBounds =
+                Optional.of(new SentBounds(published().clock(), this::accepts, this::compares));
         antiEntropy =
                 Optional.of(
                         new AntiEntropy(

@@ -225,9 +225,15 @@ public final class FailoverHandler {
     /// A catch-up covers only the connected members.
     private void noteUnreachable() {
         var connected = presence.connected();
-        var names = presence.others().stream().filter(member -> !connected.contains(member)).map(ReplicaId::name).toList();
+        var names =
+                presence.others().stream()
+                        .filter(member -> !connected.contains(member))
+                        .map(ReplicaId::name)
+                        .toList();
         if (!names.isEmpty()) {
-            context.note("serving clients without having caught up with %s: not reachable".formatted(String.join(", ", names)));
+            context.note(
+                    "serving clients without having caught up with %s: not reachable"
+                            .formatted(String.join(", ", names)));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.minidote.engine.write;
 
-import io.minidote.execution.ResetRoom;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
@@ -15,6 +14,7 @@ import io.minidote.engine.context.BatchItem;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.execution.Expired;
+import io.minidote.execution.ResetRoom;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.membership.Shareholder;

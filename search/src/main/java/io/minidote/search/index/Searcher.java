@@ -1,7 +1,7 @@
 package io.minidote.search.index;
 
-import io.minidote.budget.MemoryBudget;
 import io.minidote.base.Bytes;
+import io.minidote.budget.MemoryBudget;
 import io.minidote.search.aggregate.Aggregation;
 import io.minidote.search.aggregate.Pipeline;
 import io.minidote.search.query.BestRows;

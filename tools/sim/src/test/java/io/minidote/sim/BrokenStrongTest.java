@@ -106,7 +106,9 @@ class BrokenStrongTest {
                                             var trial =
                                                     new InteractiveTransaction(
                                                             new ReplicaId("trial", 0),
-                                                            view, view.time(), _ -> true);
+                                                            view,
+                                                            view.time(),
+                                                            _ -> true);
                                             var outcome =
                                                     Decision.read(commands.getFirst())
                                                             .intent(_ -> "0")

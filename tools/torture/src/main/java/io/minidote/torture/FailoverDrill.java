@@ -1,8 +1,5 @@
 package io.minidote.torture;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.torture.environment.Disturbance;
@@ -10,6 +7,9 @@ import io.minidote.torture.environment.FaultTarget;
 import io.minidote.torture.verdict.MovingCounter;
 import io.minidote.torture.verdict.Verdict;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -83,7 +83,8 @@ final class FailoverDrill {
         Thread.sleep(LOGGING);
         try (var in = Files.newInputStream(log)) {
             in.skipNBytes(from);
-            return MovingCounter.reachedLimit(new String(in.readAllBytes(), StandardCharsets.UTF_8), other);
+            return MovingCounter.reachedLimit(
+                    new String(in.readAllBytes(), StandardCharsets.UTF_8), other);
         }
     }
 

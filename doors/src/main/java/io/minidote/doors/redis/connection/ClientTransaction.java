@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.budget.Claim;
 import io.minidote.clock.HybridTime;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
@@ -288,7 +288,12 @@ public final class ClientTransaction {
     private Answer opened(Response.Opened opened) {
         var door = client.door();
         var time = HybridTime.at(door.replica().now());
-        var sketch = new InteractiveTransaction(opened.at(), opened.view(), time, bytes -> FreeHeap.budget().fits(Claim.REQUEST, bytes));
+        var sketch =
+                new InteractiveTransaction(
+                        opened.at(),
+                        opened.view(),
+                        time,
+                        bytes -> FreeHeap.budget().fits(Claim.REQUEST, bytes));
         var begun = new OpenTransaction(opened.transaction(), sketch, door.options().limits());
         interactive = Optional.of(begun);
         beganBy = client.login().now();
