@@ -229,7 +229,7 @@ public final class AddWinsSet
 
         @Override
         public void writeState(AddWinsSet state, CausalWriter out) {
-            state.members.entries().write(out);
+            state.members.entries().writer().write(out);
         }
 
         @Override

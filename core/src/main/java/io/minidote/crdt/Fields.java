@@ -505,7 +505,7 @@ record Fields(
     }
 
     void write(CausalWriter out) {
-        objects.write(out);
+        objects.writer().write(out);
     }
 
     /// See [DataType#longestKept].

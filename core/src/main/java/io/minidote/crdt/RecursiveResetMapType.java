@@ -132,6 +132,7 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
             CausalWriter out) {
         return state.fields()
                 .objects()
+                .writer()
                 .write(
                         object -> {
                             Crdt<?, ?, ?> rest = object.stabilize(stable);

@@ -371,7 +371,7 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     @Override
     public void writeState(ScoredSet state, CausalWriter out) {
-        state.members().write(out);
+        state.members().writer().write(out);
     }
 
     @Override
@@ -382,6 +382,7 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
             VectorClock known,
             CausalWriter out) {
         return state.members()
+                .writer()
                 .write(
                         score -> MemberScore.of(ScoreEditor.stabilize(score.adjusted(), stable)),
                         out);

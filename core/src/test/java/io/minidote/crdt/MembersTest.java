@@ -65,7 +65,7 @@ class MembersTest {
 
     private static Bytes written(Members members) {
         var out = new CausalWriter();
-        members.entries().write(out);
+        members.entries().writer().write(out);
         return out.toBytes();
     }
 

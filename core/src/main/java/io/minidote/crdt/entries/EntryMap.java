@@ -26,7 +26,6 @@ import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of a set, a sorted set or a map: an immutable map whose values are bytes in a
@@ -530,46 +529,8 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
 
     // --- bytes
 
-    /// Writes the number of entries, and the entries in the order of their keys.
-    public void write(CausalWriter out) {
-        out.writeVarint(size());
-        BiConsumer<K, V> encode = (key, value) -> writeEntry(key, value, out);
-        tree.forEachByName(entry -> decode(entry, encode));
-    }
-
-    /// The same for the map in which `change` has replaced the values that await stability.
-    ///
-    /// @return whether that map has entries
-    public boolean write(UnaryOperator<V> change, CausalWriter out) {
-        var left = new int[] {size()};
-        waits.waits()
-                .forEach(wait -> {
-                    var value = get(wait.key());
-                    if (form.awaitsStability(value).first().filter(wait.dot()::equals).isPresent()
-                            && form.isNothing(wait.key(), change.apply(value))) {
-                        left[0]--;
-                    }
-                    out.drain(); // its consumer may let the thread rest
-                });
-        out.writeVarint(left[0]);
-        BiConsumer<K, V> encode =
-                (key, value) -> {
-                    var rest =
-                            awaited.isEmpty() || form.awaitsStability(value).isEmpty()
-                                    ? value
-                                    : change.apply(value);
-                    if (!form.isNothing(key, rest)) {
-                        writeEntry(key, rest, out);
-                    }
-                };
-        tree.forEachByName(entry -> decode(entry, encode));
-        return left[0] > 0;
-    }
-
-    private void writeEntry(K key, V value, CausalWriter out) {
-        out.writeBytes(form.name(key));
-        form.writeRest(key, out);
-        form.write(key, value, out);
+    public EntryWriter<K, V> writer() {
+        return new EntryWriter<>(this);
     }
 
     /// Whether it is one leaf without large values, which [#writeKept] needs.

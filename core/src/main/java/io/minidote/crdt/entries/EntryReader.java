@@ -14,7 +14,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/// Checks the bytes of [EntryMap#write], and makes a map of them.
+/// Checks the bytes of an [EntryWriter], and makes a map of them.
 public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weighed> {
 
     private final EntryForm<K, V> form;

@@ -1,0 +1,59 @@
+package io.minidote.crdt.entries;
+
+import io.minidote.base.Weighed;
+import io.minidote.clock.CausalWriter;
+import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
+
+/// Writes an [EntryMap] as bytes that depend only on its entries.
+public record EntryWriter<K extends Comparable<K> & Weighed, V extends Weighed>(
+        EntryMap<K, V> map) {
+
+    /// Writes the number of entries, and the entries in the order of their keys.
+    public void write(CausalWriter out) {
+        out.writeVarint(map.size());
+        BiConsumer<K, V> encode = (key, value) -> writeEntry(key, value, out);
+        map.tree().forEachByName(entry -> map.decode(entry, encode));
+    }
+
+    /// The same for the map in which `change` has replaced the values that await stability.
+    ///
+    /// @return whether that map has entries
+    public boolean write(UnaryOperator<V> change, CausalWriter out) {
+        var left = new int[] {map.size()};
+        map.waits
+                .waits()
+                .forEach(wait -> {
+                    var value = map.get(wait.key());
+                    if (map.form
+                                    .awaitsStability(value)
+                                    .first()
+                                    .filter(wait.dot()::equals)
+                                    .isPresent()
+                            && map.form.isNothing(wait.key(), change.apply(value))) {
+                        left[0]--;
+                    }
+                    out.drain(); // its consumer may let the thread rest
+                });
+        out.writeVarint(left[0]);
+        BiConsumer<K, V> encode =
+                (key, value) -> {
+                    var rest =
+                            map.awaitsStability().isEmpty()
+                                            || map.form.awaitsStability(value).isEmpty()
+                                    ? value
+                                    : change.apply(value);
+                    if (!map.form.isNothing(key, rest)) {
+                        writeEntry(key, rest, out);
+                    }
+                };
+        map.tree().forEachByName(entry -> map.decode(entry, encode));
+        return left[0] > 0;
+    }
+
+    private void writeEntry(K key, V value, CausalWriter out) {
+        out.writeBytes(map.form.name(key));
+        map.form.writeRest(key, out);
+        map.form.write(key, value, out);
+    }
+}
