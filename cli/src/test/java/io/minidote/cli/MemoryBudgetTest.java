@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -92,7 +93,7 @@ class MemoryBudgetTest {
         assertWithinBudget();
     }
 
-    /// The first values lie in tables, and the later ones in the heap. Then the node is a cache.
+    /// The first values lie in tables, and the later ones in the heap.
     @Test
     void freedMemoryServesOtherSizes() throws Exception {
         write(6_000, "a".repeat(20_000), 1);
@@ -109,20 +110,34 @@ class MemoryBudgetTest {
             await().atMost(PATIENCE)
                     .untilAsserted(() -> assertThat(mebibytes(client, "tables")).isLessThan(64));
             assertThat(client.get("k4")).isEqualTo("a".repeat(20_000));
+        }
+        assertWithinBudget();
+    }
 
+    @Test
+    void cacheChangesTheSizeOfItsValuesWithoutLongPauses() throws Exception {
+        try (var client = connect()) {
             client.configSet("maxmemory-policy", "allkeys-lru");
-            write(6_000, "c".repeat(20_000), 1);
-            await().atMost(PATIENCE)
-                    .untilAsserted(() -> assertThat(mebibytes(client, "used")).isGreaterThan(124));
+            var began = Instant.now();
+            for (var bytes : List.of(700, 7_000, 70_000, 20_000)) {
+                write((140 << 20) / bytes, "c".repeat(bytes), 1);
+                await().atMost(PATIENCE)
+                        .untilAsserted(
+                                () -> assertThat(mebibytes(client, "used")).isGreaterThan(124));
+            }
+            assertThat(Duration.ofMillis(memoryField(client, "paused_millis")))
+                    .isLessThan(Duration.between(began, Instant.now()).dividedBy(4));
         }
         assertWithinBudget();
     }
 
     private static long mebibytes(Jedis client, String part) {
+        return memoryField(client, part) >> 20;
+    }
+
+    private static long memoryField(Jedis client, String name) {
         return Long.parseLong(
-                        client.info("memory")
-                                .replaceAll("(?s).*\nmemory_" + part + ":(\\d+).*", "$1"))
-                >> 20;
+                client.info("memory").replaceAll("(?s).*\nmemory_" + name + ":(\\d+).*", "$1"));
     }
 
     @Test
