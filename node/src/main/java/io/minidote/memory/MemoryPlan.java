@@ -54,7 +54,7 @@ public record MemoryPlan(long total, long base, long data) {
     /// The default of `memory.max` beside an operator's `memory.reserve`. Both must fit into the
     /// heap.
     public long dataBeside(long reserve, long heap) {
-        return Math.min(data, Math.max(half(base), heap - reserve));
+        return Math.min(data, Math.max(half(base), Math.min(heap, largestHeap()) - reserve));
     }
 
     /// Rounded as the share `50 %` is.

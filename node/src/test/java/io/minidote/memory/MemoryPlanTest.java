@@ -53,5 +53,6 @@ class MemoryPlanTest {
         var plan = MemoryPlan.of(OptionalLong.empty(), 10 * GIB, 8 * GIB, true);
         assertThat(plan.dataBeside(GIB, 8 * GIB)).isEqualTo(6 * GIB);
         assertThat(plan.dataBeside(3 * GIB, 8 * GIB)).isEqualTo(5 * GIB);
+        assertThat(plan.dataBeside(4 * GIB, 30 * GIB) + 4 * GIB).isLessThan(plan.aim());
     }
 }
