@@ -218,7 +218,11 @@ final class ExpiryCollector implements ExpiredKeys {
 
     @Override
     public void removed(List<Expired> expired) {
-        count(expired);
+        count(
+                expired.stream()
+                        .filter(each ->
+                                !context.state.slot(each.location()).isOver(context.expiryTime()))
+                        .toList());
         hasStrong = true;
         nextSearch = Instant.MIN;
     }

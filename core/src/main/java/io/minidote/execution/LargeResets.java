@@ -9,6 +9,7 @@ import io.minidote.crdt.RecursiveResetMap.Operation.ResetWithLives;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.replica.RefusalCode;
 import java.util.List;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The rules for a key that is slow to reset, because the effect would name its incremented or
@@ -19,8 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// see a removal in portions. They don't see that of an expired key.
 record LargeResets(TransactionBuilder request, OpenKey key) {
 
-    /// An expired object is removed in portions while its reset would name more elements.
-    private static final int MOST_AT_ONCE = 16 * Crdt.SOME;
+    /// An expired object is removed in portions while its reset would name more portions.
+    private static final int MOST_AT_ONCE = 16;
+
+    /// The weight of a strong key's portion. An entry of the group can't be divided into parts.
+    private static final long STRONG_PORTION = 128 << 10;
 
     private static final String NO_ROOM =
             "not enough memory to remove this many incremented or expiring elements at once;"
@@ -84,14 +88,23 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
             var _ = delete();
             return false;
         }
-        return !isStrong() && (removeSome(RecursiveResetMap.TYPE) || removeSome(ScoredSet.TYPE));
+        return removeSome(RecursiveResetMap.TYPE, RecursiveResetMap::size)
+                || removeSome(ScoredSet.TYPE, ScoredSet::size);
     }
 
-    private <S extends Crdt<S, O, E>, O, E> boolean removeSome(DataType<S, O, E> type) {
+    private <S extends Crdt<S, O, E>, O, E> boolean removeSome(
+            DataType<S, O, E> type, ToIntFunction<S> size) {
         var state = key.view(type);
+        var portion =
+                isStrong()
+                        ? Math.clamp(
+                                STRONG_PORTION * size.applyAsInt(state) / (state.weight() + 1),
+                                1,
+                                Crdt.SOME)
+                        : Crdt.SOME;
         var removal =
-                state.namedByReset() > MOST_AT_ONCE
-                        ? state.removalOfSome(Crdt.SOME).orElse(null)
+                state.namedByReset() > (long) MOST_AT_ONCE * portion
+                        ? state.removalOfSome(portion).orElse(null)
                         : null;
         if (removal == null) {
             return false;

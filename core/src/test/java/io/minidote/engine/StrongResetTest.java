@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Deletions;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.replica.Change;
+import io.minidote.state.Location;
 import io.minidote.store.Layout;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -38,9 +40,8 @@ class StrongResetTest extends StrongScenario {
         return answer.get();
     }
 
-    @Test
-    void itIsRefusedAndChangesNothing() {
-        for (var from = 0; from < MEMBERS; from += 2_000) {
+    private void increment(int members, String suffix) {
+        for (var from = 0; from < members; from += 2_000) {
             var _ =
                     run(
                             IntStream.range(from, from + 2_000)
@@ -48,9 +49,35 @@ class StrongResetTest extends StrongScenario {
                                             new Change<>(
                                                     SCORES,
                                                     new ScoredSet.Operation.Increase(
-                                                            Bytes.of(i), 1)))
+                                                            Bytes.of(i + suffix), 1)))
                                     .toList());
         }
+    }
+
+    @Test
+    void anExpiredOneGoesInPortions() {
+        increment(10_000, "m".repeat(300));
+        var until = new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + 500);
+        var _ = run(List.of(new Change<>(Location.of(SCORES).expiry(), until)));
+        pass(1_000);
+        var longest = 0;
+        for (var step = 0; step < 300; step++) {
+            cluster.pass(100);
+            if (!proposed.isEmpty()) {
+                longest = Math.max(longest, proposed.element().entry().length());
+                var _ = commit(proposed.remove());
+            }
+            assertThat(b.view.read(SCORES).size()).isZero();
+        }
+
+        assertThat(longest).isBetween(100_000, 2 << 20);
+        assertThat(b.view.objects().weight()).isLessThan(100_000);
+        assertThat(status(a).expiredKeys()).isOne();
+    }
+
+    @Test
+    void itIsRefusedAndChangesNothing() {
+        increment(MEMBERS, "");
 
         assertThat(run(List.of(new Change<>(SCORES, new ScoredSet.Operation.Reset()))))
                 .isEqualTo("Refused");
