@@ -7,9 +7,6 @@ import io.minidote.torture.environment.FaultTarget;
 import io.minidote.torture.verdict.MovingCounter;
 import io.minidote.torture.verdict.Verdict;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,9 +23,6 @@ final class FailoverDrill {
 
     /// A cut takes effect within this time.
     private static final Duration CUTTING = Duration.ofSeconds(1);
-
-    /// A line reaches the log within this time.
-    private static final Duration LOGGING = Duration.ofSeconds(3);
 
     private final FaultTarget target;
     private final String home;
@@ -69,34 +63,8 @@ final class FailoverDrill {
 
     private void startWithTwoCopies() throws IOException, InterruptedException {
         increment(other);
-        var log = target.nodes().place(home).log();
-        var logged = Files.size(log);
         target.nodes().start(home, List.of("--write-copies=2"));
-        var value = read(home);
-        if (!counter.isCoveredBy(value) && reachedLimit(log, logged)) {
-            value = awaitWrites(home, value);
-        }
-        counter.read("at %s after its start".formatted(home), value);
-    }
-
-    private boolean reachedLimit(Path log, long from) throws IOException, InterruptedException {
-        Thread.sleep(LOGGING);
-        try (var in = Files.newInputStream(log)) {
-            in.skipNBytes(from);
-            return MovingCounter.reachedLimit(
-                    new String(in.readAllBytes(), StandardCharsets.UTF_8), other);
-        }
-    }
-
-    /// Reads until the value covers the acknowledged writes, and returns the last one.
-    private long awaitWrites(String node, long first) throws IOException, InterruptedException {
-        var last = first;
-        var until = Instant.now().plus(PATIENCE);
-        while (!counter.isCoveredBy(last) && Instant.now().isBefore(until)) {
-            Thread.sleep(LOOK_AGAIN);
-            last = read(node);
-        }
-        return last;
+        counter.read("at %s after its start".formatted(home), read(home));
     }
 
     private void loseNode() throws IOException, InterruptedException {
@@ -116,7 +84,12 @@ final class FailoverDrill {
         }
         target.nodes().kill(home);
         var first = read(other);
-        var last = awaitWrites(other, first);
+        var last = first;
+        until = Instant.now().plus(PATIENCE);
+        while (!counter.isCoveredBy(last) && Instant.now().isBefore(until)) {
+            Thread.sleep(LOOK_AGAIN);
+            last = read(other);
+        }
         counter.readAfterLoss("at %s after the loss of %s".formatted(other, home), first, last);
     }
 

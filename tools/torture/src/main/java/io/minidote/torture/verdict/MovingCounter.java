@@ -2,15 +2,11 @@ package io.minidote.torture.verdict;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 
 /// Judges the values of a counter that one client increments and reads at changing nodes.
 public final class MovingCounter {
     static final String FAILOVER = "P15 failover";
     static final String COPIES = "P16 copies";
-
-    private static final Pattern NOT_CAUGHT_UP =
-            Pattern.compile("serving clients without having caught up(?: with ([^:]+))?:");
 
     private final List<String> stale = new ArrayList<>();
     private final List<String> lost = new ArrayList<>();
@@ -32,19 +28,6 @@ public final class MovingCounter {
         if (!isCoveredBy(value)) {
             stale.add(finding(where, value));
         }
-    }
-
-    /// Whether a starting node has reported that a wait for the updates of `writer` ended at its
-    /// limit. P15 does not cover its first reads then.
-    ///
-    /// @param log the lines since that start
-    public static boolean reachedLimit(String log, String writer) {
-        return NOT_CAUGHT_UP
-                .matcher(log)
-                .results()
-                .anyMatch(line ->
-                        line.group(1) == null
-                                || List.of(line.group(1).split(", ")).contains(writer));
     }
 
     /// The reads after the loss of a node with `write.copies = 2`.

@@ -15,17 +15,4 @@ class MovingCounterTest {
         counter.readAfterLoss("at n2", first, last);
         assertThat(counter.verdicts()).extracting(Verdict::held).containsExactly(failover, copies);
     }
-
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "serving clients without having caught up: there is no progress | true",
-                "serving clients without having caught up with n2, n3: not reachable | true",
-                "serving clients without having caught up with n2, n33: not reachable | false",
-                "n3 is not reachable any more | false"
-            })
-    void onlyAReportedLimitExcusesAnOldValueAfterAStart(String log, boolean isExcused) {
-        assertThat(MovingCounter.reachedLimit(log, "n3")).isEqualTo(isExcused);
-    }
 }
