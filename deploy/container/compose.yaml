@@ -14,7 +14,7 @@ x-node: &node
   stop_grace_period: 30s # more than twice shutdown.timeout: a stop waits for clients, then writes a snapshot
   read_only: true
   tmpfs: ["/tmp:exec,size=64m,mode=1777"] # native libraries are loaded from here
-  mem_limit: 2g # for 640 MiB of data; from 4g on, data gets 60 %
+  mem_limit: 2g # for 640 MiB of data; from 4g on, data gets 50 %
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
 

@@ -84,7 +84,7 @@ spec:
           startupProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 2, failureThreshold: 150 }
           livenessProbe: { httpGet: { path: /livez, port: http }, periodSeconds: 10, failureThreshold: 6 }
           readinessProbe: { httpGet: { path: /readyz, port: http }, periodSeconds: 5 }
-          # For 640 MiB of data; from 4Gi on, data gets 60 %. A node may use 90 % of its limit, so it requests all of it.
+          # For 640 MiB of data; from 4Gi on, data gets 50 %. A node may use 90 % of its limit, so it requests all of it.
           resources: { requests: { cpu: 500m, memory: 2Gi }, limits: { memory: 2Gi } }
           volumeMounts:
             - { name: data, mountPath: /var/lib/minidote }

@@ -69,7 +69,7 @@ size_heap() {
         young=$((mebibytes / 8 < young ? mebibytes / 8 : young))
         heap_percent=$((80 - 14000 / mebibytes))
         # Beyond 31 GiB each reference takes twice the memory. The heap stays below that if the data still fits.
-        if ((mebibytes * heap_percent > 3174400 && mebibytes * 70 <= 3174400)); then
+        if ((mebibytes * heap_percent > 3174400 && mebibytes * 75 <= 3174400)); then
             heap_percent=$((3174400 / mebibytes))
         fi
         heap_percent=$((heap_percent < 50 ? 50 : heap_percent))

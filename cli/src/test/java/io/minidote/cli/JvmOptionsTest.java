@@ -117,7 +117,7 @@ class JvmOptionsTest {
     @CsvSource({
         "-XX:MaxRAM=512m, 53, true",
         "-XX:MaxRAM=4G, 77, true",
-        "-XX:MaxRAM=42g, 73, true",
+        "-XX:MaxRAM=40g, 77, true",
         "-XX:MaxRAM=48g, 80, true",
         "-XX:MaxRAM=4g -Xmx1g, 50, false",
         "-XX:MaxRAM=4g -XX:+UseZGC, 50, false"

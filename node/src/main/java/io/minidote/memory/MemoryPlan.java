@@ -43,8 +43,9 @@ public record MemoryPlan(long total, long base, long data) {
         }
         var base = Math.min(heap, total / 2);
         // The JVM and the copies of large values take a greater part of a small total.
-        var left = Math.max(total / 2 - 384 * MIB, total - 1536 * MIB);
-        var data = Math.clamp(left, total / 4, Math.ceilDiv(3 * total, 5));
+        var left = Math.max(total / 2 - 384 * MIB, total - 1920 * MIB);
+        // The merge of one huge key needs almost half of its size again.
+        var data = Math.clamp(left, total / 4, total / 2);
         return new MemoryPlan(
                 total,
                 base,

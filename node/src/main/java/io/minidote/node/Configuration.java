@@ -364,7 +364,7 @@ public final class Configuration {
         }
         if (isSet(Setting.MEMORY_TOTAL) && memory().max() > memoryPlan().largestHeap()) {
             throw wrong(
-                    "memory.max is %s, for which memory.total, %s, has no room: a node needs 1.7 to 4 times its data",
+                    "memory.max is %s, for which memory.total, %s, has no room: a node needs 2 to 4 times its data",
                     shown(Setting.MEMORY_MAX), shown(Setting.MEMORY_TOTAL));
         }
         demandAtLeast(Setting.LIMIT_OUTPUT, 1, Setting.LIMIT_CLIENT_OUTPUT);

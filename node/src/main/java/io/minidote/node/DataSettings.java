@@ -95,7 +95,7 @@ interface DataSettings {
                     new Amount.Share(50),
                     "maximum memory of the data, in bytes or as a share of the heap; updates of "
                             + "clients that would exceed it are refused. The default share applies with -Xmx and to an "
-                            + "embedded node; otherwise the default is 25 to 60 % of memory.total");
+                            + "embedded node; otherwise the default is 25 to 50 % of memory.total");
 
     Setting<Amount> MEMORY_RESERVE =
             new Setting<>(

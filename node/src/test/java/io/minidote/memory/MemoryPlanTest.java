@@ -17,15 +17,15 @@ class MemoryPlanTest {
         "512, 128",
         "1024, 256",
         "2048, 640",
-        "3072, 1536",
-        "3900, 2340",
-        "4096, 2458",
-        "65536, 39322"
+        "3072, 1152",
+        "3900, 1950",
+        "4096, 2048",
+        "65536, 32768"
     })
     void dataFollowsTheTotal(long total, long data) {
         var plan = MemoryPlan.of(OptionalLong.empty(), total << 20, 3 * total << 18, true);
         assertThat(plan.data()).isEqualTo(data << 20);
-        assertThat(plan.data() * 4 / 3 + MemoryPlan.jvm(plan.total())).isLessThan(plan.aim());
+        assertThat(plan.data() * 3 / 2 + MemoryPlan.jvm(plan.total())).isLessThan(plan.aim());
     }
 
     @Test
@@ -51,8 +51,8 @@ class MemoryPlanTest {
     @Test
     void dataGivesWayToALargeReserve() {
         var plan = MemoryPlan.of(OptionalLong.empty(), 10 * GIB, 8 * GIB, true);
-        assertThat(plan.dataBeside(GIB, 8 * GIB)).isEqualTo(6 * GIB);
-        assertThat(plan.dataBeside(3 * GIB, 8 * GIB)).isEqualTo(5 * GIB);
+        assertThat(plan.dataBeside(GIB, 8 * GIB)).isEqualTo(5 * GIB);
+        assertThat(plan.dataBeside(4 * GIB, 8 * GIB)).isEqualTo(4 * GIB);
         assertThat(plan.dataBeside(4 * GIB, 30 * GIB) + 4 * GIB).isLessThan(plan.aim());
     }
 }

@@ -23,13 +23,13 @@ import java.util.stream.Stream;
 /// A server with limited memory, through all its starts.
 final class SmallNode {
 
-    /// A large node has nineteen times the data of a small one.
+    /// A large node has sixteen times the data of a small one.
     static final Duration PATIENCE =
             Duration.ofMinutes(
                     "large".equalsIgnoreCase(System.getProperty("minidote.size")) ? 20 : 5);
 
     private static final long LARGE_DATA =
-            (4L << 30) / 100 * Integer.getInteger("minidote.share", 60);
+            (4L << 30) / 100 * Integer.getInteger("minidote.share", 50);
 
     enum Size {
         /// The default `memory.max`.
