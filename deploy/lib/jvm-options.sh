@@ -37,6 +37,20 @@ round_size() {
     option=${BASH_REMATCH[1]}$(((10#0${BASH_REMATCH[2]} << bits) + (10#$fraction << bits) / 10 ** ${#fraction}))k
 }
 
+# Adds the options of the line $1 to `tuning`. A value may have spaces, so only a further -X or -Dname= ends it.
+# The command of -XX:OnError and -XX:OnOutOfMemoryError takes the rest of its line.
+add_options() {
+    local rest=$1 next='[[:space:]]+(-(X[A-Za-z]|D[^[:space:]]+=).*)' following
+    while [[ $rest == *[[:space:]]-* && $rest != -XX:On*Error=* && $rest =~ $next ]]; do
+        following=${BASH_REMATCH[1]}
+        round_size "${rest%"${BASH_REMATCH[0]}"}"
+        tuning+=("$option")
+        rest=$following
+    done
+    round_size "$rest"
+    tuning+=("$option")
+}
+
 # Sets `tuning` to the options whose conditions hold. Ends with 2 at a line that makes no sense.
 # $1: the file. $2: the conditions that hold, with spaces between them.
 read_jvm_options() {
@@ -53,8 +67,7 @@ read_jvm_options() {
         case $line in
             '' | '#'*) ;;
             -*)
-                round_size "$line"
-                [ "$applies" = 0 ] || tuning+=("$option")
+                [ "$applies" = 0 ] || add_options "$line"
                 ;;
             '['*']')
                 applies=1 versions=0 matches=0

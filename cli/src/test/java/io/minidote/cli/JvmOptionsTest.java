@@ -165,6 +165,24 @@ class JvmOptionsTest {
     }
 
     @Test
+    void furtherOptionInALineIsNoPartOfAValue() throws Exception {
+        write("own", "-Da=b -c \t-Xmx.5g -Dd=e -XX:OnError=curl -XPOST f");
+        var commands =
+                ". \"$DEPLOY/lib/jvm-options.sh\"; read_jvm_options own 25; printf '<%s>' \"${tuning[@]}\"";
+        assertThat(new Shell(folder).run(commands))
+                .isEqualTo("<-Da=b -c><-Xmx524288k><-Dd=e><-XX:OnError=curl -XPOST f>");
+    }
+
+    @Test
+    void variableWithACarriageReturnOverridesTheFile() throws Exception {
+        assertThat(
+                        arguments(
+                                "25",
+                                "echo -XX:ActiveProcessorCount=32 >>conf/jvm.options; MINIDOTE_JAVA_OPTS=$'-XX:ActiveProcessorCount=1 -XX:MaxRAM=8.5g\\r' bin/minidote serve"))
+                .contains("-XX:MaxNewSize=128m ", "-XX:MaxRAM=8912896k -cp");
+    }
+
+    @Test
     void sizesMayHaveFractions() throws Exception {
         assertThat(
                         arguments(
