@@ -43,7 +43,7 @@ public record ConfiguredNode(Configuration configuration) {
     /// login.
     static boolean hasSettings(Map<String, String> environment) {
         return Files.exists(Path.of(Configuration.FILE))
-                || !Files.notExists(SERVICE)
+                || !Files.notExists(serviceFile(environment))
                 || find(environment).isEmpty()
                 || Setting.ALL.stream()
                         .filter(each -> each != Setting.REDIS_PASSWORD)
@@ -75,11 +75,17 @@ public record ConfiguredNode(Configuration configuration) {
         }
     }
 
+    /// The file that counts if the current folder has none.
+    private static Path serviceFile(Map<String, String> environment) {
+        var named = environment.getOrDefault(Configuration.DEFAULT_FILE, "");
+        return named.isEmpty() ? SERVICE : Path.of(named);
+    }
+
     /// @param counts whether to use the file of the installed service
     private static ConfiguredNode load(Map<String, String> environment, Predicate<Path> counts)
             throws IOException {
         return load(
-                Optional.of(SERVICE)
+                Optional.of(serviceFile(environment))
                         .filter(_ -> !Files.exists(Path.of(Configuration.FILE)))
                         .filter(counts),
                 environment);

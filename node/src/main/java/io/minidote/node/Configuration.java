@@ -57,7 +57,7 @@ public final class Configuration {
     private static final String DEFAULT_PREFIX = PREFIX + "DEFAULT_";
 
     /// Names the file that is read if it exists, and the folder has no [#FILE].
-    private static final String DEFAULT_FILE = DEFAULT_PREFIX + "CONFIG";
+    public static final String DEFAULT_FILE = DEFAULT_PREFIX + "CONFIG";
 
     /// Variables of the launcher, which are no settings.
     private static final List<String> LAUNCHER =
