@@ -1,6 +1,7 @@
 package io.minidote.client;
 
 import io.minidote.base.DurationText;
+import io.minidote.node.Misspelling;
 import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
@@ -22,6 +23,11 @@ public final class DurationConverter implements ITypeConverter<Duration> {
             // The error below names the expected form.
         }
         throw new TypeConversionException(
-                "'%s' is no duration; expected such as 30s, 10min or 1h".formatted(text));
+                "'%s' is no duration; expected such as 30s, 10min or 1h%s"
+                        .formatted(
+                                text,
+                                Misspelling.advice(text, DurationText::parse)
+                                        .map(": "::concat)
+                                        .orElse("")));
     }
 }

@@ -21,6 +21,12 @@ class DurationConverterTest {
     }
 
     @Test
+    void aMisspellingIsNamed() {
+        assertThatThrownBy(() -> converter.convert("1,5S"))
+                .hasMessageContainingAll("no comma", "lower case");
+    }
+
+    @Test
     void everyDurationFitsIntoMilliseconds() {
         assertThat(converter.convert("99999999999d").toMillis()).isPositive();
         assertThatThrownBy(() -> converter.convert("999999999999d"))

@@ -21,7 +21,7 @@ public record Bandwidth(long bytesPerSecond) {
     /// `Mb/s` and `MBps` are left out: they are often meant for each other.
     private static final Pattern RATE =
             Pattern.compile(
-                    "([0-9]{1,12}(?:\\.[0-9]{1,6})?) ?([kKmMgG]?)"
+                    "([0-9]{1,12}|[0-9]{0,12}\\.[0-9]{1,20}) ?([kKmMgG]?)"
                             + "(?:((?i:bits?(?:/s)?)|bps)|(i?)B/s)");
 
     public Bandwidth {

@@ -117,6 +117,7 @@ public final class Setting<T> implements AllSettings {
                                     source,
                                     kind.right(),
                                     SettingsText.overlooked(text)
+                                            .or(() -> Misspelling.advice(text, kind.parse()))
                                             .or(() ->
                                                     Optional.ofNullable(detail)
                                                             .filter(_ -> wrong.getCause() == null))

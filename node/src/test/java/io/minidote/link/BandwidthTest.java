@@ -12,15 +12,26 @@ class BandwidthTest {
     @Test
     void readsBitsAndBytesAndItsOwnNotation() {
         Map.of(
-                        "10mbit", 1_250_000L,
-                        "0.5 Mbit/s", 62_500L,
-                        "100KBIT", 12_500L,
-                        "1Gbps", 125_000_000L,
-                        "2 MB/s", 2_000_000L,
-                        "2MiB/s", 2_097_152L,
-                        "20001 B/s", 20_001L,
-                        "0", 0L,
-                        " Off ", 0L)
+                        "10mbit",
+                        1_250_000L,
+                        "0.5 Mbit/s",
+                        62_500L,
+                        ".5mbit",
+                        62_500L,
+                        "100KBIT",
+                        12_500L,
+                        "1Gbps",
+                        125_000_000L,
+                        "2 MB/s",
+                        2_000_000L,
+                        "2MiB/s",
+                        2_097_152L,
+                        "20001 B/s",
+                        20_001L,
+                        "0",
+                        0L,
+                        " Off ",
+                        0L)
                 .forEach((text, bytes) -> {
                     var rate = Bandwidth.parse(text);
                     assertThat(rate.bytesPerSecond()).as(text).isEqualTo(bytes);

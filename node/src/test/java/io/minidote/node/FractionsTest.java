@@ -71,6 +71,25 @@ class FractionsTest {
                 .hasMessageContainingAll(key, text, "must be");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "memory.total, '1,5 GiB', a fraction takes a point",
+        "memory.max, '12,5 %', a fraction takes a point",
+        "write.timeout, '0,5 s', a fraction takes a point",
+        "peer.max-rate, '1,5 Mbit/s', a fraction takes a point",
+        "memory.total, 1.5Gi, : the unit lacks its B",
+        "memory.total, '1.5  GiB ', : remove the extra spaces",
+        "write.timeout, 1.5 S, : write it in lower case",
+        "log.sync, Always, : write it in lower case",
+        "peer.max-rate, 10MBps, or off",
+        "write.timeout, '1,5 Weeks', or 7 d"
+    })
+    void aMisspellingIsNamedIfItIsTheCause(String key, String text, String end) {
+        assertThatThrownBy(() -> withFlag(key, text))
+                .isInstanceOf(WrongConfiguration.class)
+                .hasMessageEndingWith(end);
+    }
+
     @Test
     void aShareKeepsItsFraction() throws IOException {
         assertThat(withFlag("memory.max", "12.5 %").get(Setting.MEMORY_MAX).bytes(8_000))
