@@ -32,7 +32,7 @@ final class SnapshotThreshold {
     private static final Duration LEAST_REST = Duration.ofSeconds(10);
 
     /// The rate of changes is measured over this time.
-    private static final Duration PERIOD = Duration.ofSeconds(5);
+    private static final Duration PERIOD = Duration.ofSeconds(2);
 
     private final long least;
     private final boolean scales;
