@@ -2,7 +2,6 @@ package io.minidote.storage;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /// A new file that is synced at intervals, while it is written.
@@ -11,20 +10,25 @@ import java.util.function.LongSupplier;
 /// the end of a segment or a snapshot, clients would wait until the whole file is written.
 final class IncrementalSync implements DiskFile {
 
-    /// Bytes between two syncs on a quick disk.
-    private static final long SHORTEST_INTERVAL = 1 << 20;
+    /// Bytes between two syncs on a quick disk, which writes them in about a millisecond.
+    private static final long SHORTEST_INTERVAL = 256 << 10;
 
     /// A sync of this many bytes is slow on most disks, and so no reason for a longer interval.
     private static final long LONGEST_INTERVAL = 4 << 20;
 
-    /// After a slower sync the next interval is twice as long. On such a disk, many syncs would
+    /// The interval has a byte for this time of the quickest sync: 125 MB/s. That sync shows the
+    /// latency of the disk; the others also show its queue, which longer intervals would lengthen.
+    private static final long QUICKEST_NANOS_PER_BYTE = 8;
+
+    /// The same for the latest sync: 16 MB/s. On a disk that has become slow, many syncs would
     /// delay the file until the log has no room.
-    static final Duration SLOW_SYNC = Duration.ofMillis(20);
+    private static final long LATEST_NANOS_PER_BYTE = 64;
 
     private final DiskFile file;
     private final LongSupplier nanoTime;
     private long interval = SHORTEST_INTERVAL;
     private long unsynced;
+    private long quickest = Long.MAX_VALUE;
 
     IncrementalSync(DiskFile file, LongSupplier nanoTime) {
         this.file = file;
@@ -43,9 +47,14 @@ final class IncrementalSync implements DiskFile {
 
     @Override
     public void write(long at, ByteBuffer from) throws IOException {
-        unsynced += from.remaining();
-        file.write(at, from);
-        syncIfDue();
+        var start = from.position();
+        while (from.hasRemaining()) {
+            var length = (int) Math.min(from.remaining(), interval);
+            file.write(at + from.position() - start, from.slice(from.position(), length));
+            from.position(from.position() + length);
+            unsynced += length;
+            syncIfDue();
+        }
     }
 
     @Override
@@ -59,8 +68,13 @@ final class IncrementalSync implements DiskFile {
         if (unsynced >= interval) {
             var began = nanoTime.getAsLong();
             sync();
-            var isSlow = nanoTime.getAsLong() - began > SLOW_SYNC.toNanos();
-            interval = isSlow ? Math.min(2 * interval, LONGEST_INTERVAL) : SHORTEST_INTERVAL;
+            var latest = nanoTime.getAsLong() - began;
+            quickest = Math.min(quickest, latest);
+            var fitting =
+                    Math.max(quickest / QUICKEST_NANOS_PER_BYTE, latest / LATEST_NANOS_PER_BYTE);
+            interval =
+                    Math.clamp(
+                            fitting, SHORTEST_INTERVAL, Math.min(2 * interval, LONGEST_INTERVAL));
         }
     }
 

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntBinaryOperator;
 import org.junit.jupiter.api.Test;
 
 class IncrementalSyncTest {
@@ -16,19 +17,46 @@ class IncrementalSyncTest {
     private final TimedFile disk = new TimedFile();
 
     @Test
-    void aQuickDiskNeverGetsMoreThanOneMibAtOnce() throws IOException {
-        write(5);
+    void aQuickDiskGetsAQuarterOfAMibAtOnce() throws IOException {
+        write(1);
 
-        assertThat(disk.mibAtSyncs).containsExactly(1, 2, 3, 4, 5);
+        assertThat(disk.kibOfSyncs).containsExactly(256, 256, 256, 256);
+    }
+
+    @Test
+    void aLongWriteIsDivided() throws IOException {
+        var bytes = ByteBuffer.allocate(MIB + 7).position(7);
+        try (var file = new IncrementalSync(disk, () -> disk.nanos)) {
+            file.write(100, bytes);
+        }
+
+        assertThat(disk.kibOfSyncs).containsExactly(256, 256, 256, 256);
+        assertThat(disk.size()).isEqualTo(100 + MIB);
+        assertThat(bytes.hasRemaining()).isFalse();
     }
 
     @Test
     void aSlowDiskGetsFewSyncsUntilItIsQuickAgain() throws IOException {
-        disk.slowSyncs = 4;
+        disk.millis = (sync, _) -> sync < 5 ? 40 : 1;
+        write(12);
 
-        write(17);
+        assertThat(disk.kibOfSyncs).containsExactly(256, 512, 1024, 2048, 4096, 4096, 256);
+    }
 
-        assertThat(disk.mibAtSyncs).containsExactly(1, 3, 7, 11, 15, 16, 17);
+    @Test
+    void aDiskThatBecomesSlowGetsFewSyncs() throws IOException {
+        disk.millis = (sync, _) -> sync == 0 ? 1 : 400;
+        write(12);
+
+        assertThat(disk.kibOfSyncs).containsExactly(256, 256, 512, 1024, 2048, 4096, 4096);
+    }
+
+    @Test
+    void aBusyDiskReturnsToShortIntervalsAfterAStall() throws IOException {
+        disk.millis = (sync, kib) -> sync == 0 ? 1 : sync < 6 ? 400 : kib / 50;
+        write(32);
+
+        assertThat(disk.kibOfSyncs).contains(4096).endsWith(256, 256, 256);
     }
 
     @Test
@@ -46,14 +74,18 @@ class IncrementalSyncTest {
         }
     }
 
-    /// Records its size at each sync.
+    /// Records the bytes of each sync.
     private static final class TimedFile implements DiskFile {
 
-        final List<Integer> mibAtSyncs = new ArrayList<>();
-        int slowSyncs;
+        final List<Integer> kibOfSyncs = new ArrayList<>();
+
+        /// The time of a sync, by its number and its KiB.
+        IntBinaryOperator millis = (_, _) -> 1;
+
         boolean fails;
         long nanos;
         private long size;
+        private int unsynced;
 
         @Override
         public long size() {
@@ -68,6 +100,7 @@ class IncrementalSyncTest {
         @Override
         public void write(long at, ByteBuffer from) {
             size = at + from.remaining();
+            unsynced += from.remaining();
             from.position(from.limit());
         }
 
@@ -76,10 +109,9 @@ class IncrementalSyncTest {
             if (fails) {
                 throw new IOException("lost");
             }
-            if (mibAtSyncs.size() < slowSyncs) {
-                nanos += 2 * IncrementalSync.SLOW_SYNC.toNanos();
-            }
-            mibAtSyncs.add((int) (size / MIB));
+            nanos += 1_000_000L * millis.applyAsInt(kibOfSyncs.size(), unsynced >> 10);
+            kibOfSyncs.add(unsynced >> 10);
+            unsynced = 0;
         }
 
         @Override
