@@ -583,7 +583,9 @@ public final class Replica {
                     .forEach(to -> context.sentBounds().gave(to, context.delivered()));
             context.donor.begin(context.saved());
         }
-        mergeHandler.advancePause();
+        if (!failover.isDraining()) { // a merge in place would end the drain
+            mergeHandler.advancePause();
+        }
         if (mergeHandler.hasHandedOver()) {
             clientRequests.endOpen(context.progress());
         }

@@ -16,6 +16,7 @@ import io.minidote.replica.Response;
 import io.minidote.state.Digest;
 import io.minidote.state.MemoryLimit;
 import io.minidote.store.Layout;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
@@ -155,6 +156,35 @@ class InPlaceMergeTest extends TransferScenario {
         healFor(10);
         assertThat(a.replays).containsExactly(!fitsByKeys);
         assertThat(a.view.objects().count(BUCKET).keys()).isEqualTo(90);
+    }
+
+    @Test
+    void aStopDuringThePauseStillHandsTheUpdatesOver() {
+        begin(_ -> false);
+        write(a, 0, 30);
+        write(b, 30, 31);
+        a.prune();
+        cluster.fate =
+                message ->
+                        message.content() instanceof PeerMessage.Updates
+                                        || message.content() instanceof PeerMessage.Brief
+                                ? List.of()
+                                : List.of(message);
+        healFor(0);
+        for (var i = 0; i < 100 && !b.replica.status().progress().contains("in place"); i++) {
+            cluster.pass(100);
+        }
+        assertThat(b.replica.isReadable()).isFalse();
+
+        b.step(new Input.Drain(new Cluster.Asked("stop"), Instant.MAX));
+        pass(3);
+        assertThat(b.answer("stop")).isEqualTo(Cluster.NOT_YET);
+        assertThat(b.replays).isEmpty();
+        cluster.fate = List::of;
+        pass(10);
+
+        assertThat(b.answer("stop")).isEqualTo(new Response.Acknowledged(1));
+        assertThat(a.view.objects().count(BUCKET).keys()).isEqualTo(31);
     }
 
     @Test

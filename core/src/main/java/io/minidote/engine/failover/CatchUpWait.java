@@ -69,8 +69,12 @@ final class CatchUpWait {
     }
 
     String progress() {
-        return missing > 0
-                ? missing + " updates of other members are missing"
-                : "the clocks of %s are missing".formatted(round.silent(presence.connected()));
+        if (missing > 0) {
+            return missing + " updates of other members are missing";
+        }
+        var silent = round.silent(presence.connected());
+        return silent.isEmpty()
+                ? "waiting for the other members"
+                : "the clocks of %s are missing".formatted(silent);
     }
 }

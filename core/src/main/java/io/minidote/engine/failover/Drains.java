@@ -39,7 +39,8 @@ final class Drains {
 
     /// @return whether the drain is over
     private boolean answer(Draining drain) {
-        if (!context.isReadable() || presence.others().isEmpty()) {
+        var hadClients = context.isReadable() || context.isPaused;
+        if (!hadClients || presence.others().isEmpty()) {
             reply(drain, 0);
             return true;
         }

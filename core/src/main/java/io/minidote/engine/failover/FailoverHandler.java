@@ -72,6 +72,10 @@ public final class FailoverHandler {
         return isStarting;
     }
 
+    public boolean isDraining() {
+        return !drains.isEmpty();
+    }
+
     public boolean isIdle() {
         return !context.isCatchingUp
                 && longCatchUp.current() == null

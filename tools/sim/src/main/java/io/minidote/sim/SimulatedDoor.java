@@ -29,6 +29,8 @@ final class SimulatedDoor {
     /// Three greetings, as at a real node.
     private static final Duration IDENTITY_CHECK = Duration.ofMillis(300);
 
+    private static final Duration DRAIN = Duration.ofMillis(500);
+
     /// A request of the door, with the handler of its response.
     record Call(Consumer<Response> then) implements CallId {}
 
@@ -132,7 +134,8 @@ final class SimulatedDoor {
         isDraining = true;
         waitBegan = run.agenda.micros();
         var shown = node.published().clock();
-        var deadline = node.clock().now().plusMillis(500);
+        var deadline = node.clock().now().plus(DRAIN);
+        run.tell(new Event.BeganDrain(node.self(), DRAIN));
         node.hint(
                 new Input.Drain(
                         new Call(_ -> {

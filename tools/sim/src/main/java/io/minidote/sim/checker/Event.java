@@ -19,6 +19,7 @@ import io.minidote.storage.TimeTravel;
 import io.minidote.transaction.Announcement;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +140,9 @@ public sealed interface Event {
     /// @param published what reads see when the answer arrives
     record Answered(ReplicaId at, Request request, Response response, View published)
             implements Event {}
+
+    /// A replica is about to stop, and drains for at most this time.
+    record BeganDrain(ReplicaId at, Duration limit) implements Event {}
 
     /// A drain, a catch-up or a barrier has ended before its limit.
     ///

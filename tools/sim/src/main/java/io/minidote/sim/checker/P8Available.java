@@ -60,6 +60,9 @@ public final class P8Available extends Checker {
     /// The first refusal of each replica that is about to stop for a merge in place.
     private final Map<ReplicaId, Long> pausing = new HashMap<>();
 
+    /// The limit of each begun drain. A merge in place waits for its end.
+    private final Map<ReplicaId, Duration> drains = new HashMap<>();
+
     private long now;
     private final Set<ReplicaId> cutOff = new HashSet<>();
     private final Set<ReplicaId> holding = new HashSet<>();
@@ -109,7 +112,9 @@ public final class P8Available extends Checker {
             case Event.Published(var at, var view) when view.move().takesWrites() ->
                     holding.remove(at);
             case Event.Published(var at, _) -> holding.add(at);
+            case Event.BeganDrain(var at, var limit) -> drains.put(at, limit);
             case Event.Stopped(var at) -> {
+                drains.remove(at);
                 waiting.remove(at);
                 started.remove(at);
                 pausing.remove(at);
@@ -146,8 +151,9 @@ public final class P8Available extends Checker {
     }
 
     private boolean pausesBriefly(ReplicaId at, String why) {
+        var drain = drains.getOrDefault(at, Duration.ZERO).toMillis() * 1_000;
         return why.matches("merging the state of .* in place")
-                && now <= pausing.computeIfAbsent(at, _ -> now) + PATIENCE_MICROS / 4;
+                && now <= pausing.computeIfAbsent(at, _ -> now) + PATIENCE_MICROS / 4 + drain;
     }
 
     /// Whether a request came within the catch-up, with a tenth more for ticks and a slow clock.
