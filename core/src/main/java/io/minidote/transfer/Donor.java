@@ -35,7 +35,7 @@ import java.util.TreeMap;
 /// receiver requests it after [Transit] has shown that the first copy is not on its way.
 public final class Donor {
 
-    /// The window in chunks, at the beginning and after a loss. No more are read at a time.
+    /// The window in chunks, at the beginning and after a loss.
     static final int WINDOW = 16;
 
     /// Number of intervals without a request after which a receiver counts as silent.
@@ -295,8 +295,11 @@ public final class Donor {
         wanting.clear();
     }
 
+    /// Each read waits for a turn of this replica and its sync. So a read takes up to half of the
+    /// window, or a busy donor would send slowly.
     private void read(Transfer transfer) {
-        var count = Math.min(WINDOW, transfer.asked + transfer.window - transfer.next);
+        var most = Math.max(WINDOW, transfer.window / 2);
+        var count = Math.min(most, transfer.asked + transfer.window - transfer.next);
         if (!transfer.isReading && transfer.next != transfer.length && count > 0) {
             transfer.isReading = true;
             context.hold(new Action.ReadState(transfer.number, transfer.next, count));

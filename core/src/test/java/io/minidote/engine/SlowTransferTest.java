@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.engine.Cluster.Message;
+import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -101,5 +102,27 @@ class SlowTransferTest extends TransferScenario {
         var first = queue.size();
         arrive(first);
         assertThat(queue).hasSize(first + first / 2);
+    }
+
+    @Test
+    void aWideWindowIsReadInFewTurns() {
+        cluster.chunkBytes = 5;
+        begin();
+        for (var round = 0; round < 3; round++) {
+            arrive(queue.size());
+        }
+        var last = (PeerMessage.State) List.copyOf(queue).getLast().content();
+        var donor = cluster.machine("a");
+        donor.wanted.clear();
+        queue.clear();
+
+        var ask = new PeerMessage.AskForState(last.transfer(), last.index() + 1);
+        donor.step(new Input.Received(new Envelope(cluster.machine("b").id, 0xC1, ask)));
+        cluster.deliverAll();
+
+        assertThat(queue).hasSizeGreaterThan(64);
+        assertThat(donor.wanted)
+                .filteredOn(Action.ReadState.class::isInstance)
+                .hasSizeBetween(2, 3);
     }
 }
