@@ -45,6 +45,11 @@ public final class Torture {
     private static final Duration ENDING_FAULTS = Duration.ofSeconds(60);
     private static final Duration AGREEING = Duration.ofSeconds(120);
     private static final Duration AGREEING_WHEN_FULL = Duration.ofMinutes(6);
+
+    /// A full node starts more slowly than faults follow each other. Without a wait, no disk would
+    /// be wiped.
+    private static final Duration RECOVERY_WHEN_FULL = Duration.ofSeconds(30);
+
     private static final int SECONDS_TO_CLEAN_UP = 30;
 
     private static final int SEEDS_OF_FAR_CLOCKS = 4;
@@ -200,7 +205,9 @@ public final class Torture {
         var report = new Report(cast, kinds);
         try (var recorder = Recorder.create(history, about)) {
             var schedule = Schedule.of(options.seed(), options.time(), cast, kinds);
-            var nemesis = new Nemesis(schedule, site.arena(), recorder::now, options.time());
+            var recovery = options.full() ? RECOVERY_WHEN_FULL : Duration.ZERO;
+            var nemesis =
+                    new Nemesis(schedule, site.arena(), recorder::now, options.time(), recovery);
             var chance = new Chance(~options.seed());
             var clients = new ArrayList<Client>();
             for (var i = 1; i <= options.clients(); i++) {
@@ -226,7 +233,8 @@ public final class Torture {
                             searches));
             var usage =
                     new ResourceUsage(
-                            options.time(), options.full() ? Nodes.MEMORY : Long.MAX_VALUE);
+                            options.time(),
+                            options.full() ? Nodes.MEMORY / 10 * 9 : Long.MAX_VALUE);
             all.add(
                     new ResourceSampler(
                             site.arena(), site.embedded().node(), recorder::now, usage));

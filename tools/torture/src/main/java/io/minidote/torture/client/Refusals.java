@@ -7,13 +7,16 @@ import java.util.regex.Pattern;
 
 /// The refusals of nodes: the number of each kind, and one example.
 ///
-/// Refusals are of one kind if they differ only in clocks, names of nodes and numbers.
+/// Refusals are of one kind if they differ only in clocks, names of nodes, numbers, and the
+/// progress of a transfer.
 public final class Refusals {
 
     private static final Pattern CLOCK = Pattern.compile("\\{[^}]*}");
     private static final Pattern NODE = Pattern.compile("\\b[A-Za-z0-9]+(#[0-9a-f]+)(=\\d+)?");
     private static final Pattern NUMBER = Pattern.compile("\\d+([.,]\\d+)*");
 
+    private static final Pattern PROGRESS = Pattern.compile("N % of \\w+'s state \\([^)]*\\)");
+    private static final Pattern NODES = Pattern.compile("\\[NODE(, NODE)*]");
     private static final int LONGEST_EXAMPLE = 300;
 
     private record Counted(long times, String example) {
@@ -32,7 +35,9 @@ public final class Refusals {
     static String kind(String why) {
         var kind = CLOCK.matcher(why).replaceAll("{…}");
         kind = NODE.matcher(kind).replaceAll("NODE");
-        return NUMBER.matcher(kind).replaceAll("N");
+        kind = NUMBER.matcher(kind).replaceAll("N");
+        kind = NODES.matcher(kind).replaceAll("[NODE]");
+        return PROGRESS.matcher(kind).replaceAll("N % of a state");
     }
 
     /// One line for each kind, and one for its example if that has more details.

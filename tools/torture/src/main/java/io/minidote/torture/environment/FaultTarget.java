@@ -138,6 +138,14 @@ public record FaultTarget(
                 .orElse(false);
     }
 
+    /// Waits until all node processes but the spare one serve, at most for this time.
+    public void awaitServing(Duration patience) throws InterruptedException {
+        var until = Instant.now().plus(patience);
+        while (Instant.now().isBefore(until) && !cast.processes().stream().allMatch(this::serves)) {
+            Thread.sleep(LOOK_AGAIN);
+        }
+    }
+
     public void demandServing(String node) throws NotNow {
         if (!serves(node)) {
             throw new NotNow(node + " does not serve");

@@ -100,6 +100,11 @@ public enum FaultKind {
         return needs;
     }
 
+    /// Whether the fault is left out while its node starts.
+    boolean needsServingNode() {
+        return this == LONE_KILL || this == WIPE || this == FULL_DISK;
+    }
+
     Fault plan(Chance chance, NodeNames cast) {
         return plan.make(chance, cast);
     }

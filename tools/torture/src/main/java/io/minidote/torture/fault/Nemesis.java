@@ -17,6 +17,7 @@ public final class Nemesis {
     private final FaultTarget arena;
     private final Supplier<Duration> now;
     private final Duration end;
+    private final Duration recovery;
     private final List<Fault> going = new ArrayList<>();
     private final List<FaultRecord> struck = new ArrayList<>();
     private final List<String> broken = new ArrayList<>();
@@ -25,11 +26,18 @@ public final class Nemesis {
 
     /// @param now the time since the beginning of the run
     /// @param end the time after which no fault begins
-    public Nemesis(Schedule schedule, FaultTarget arena, Supplier<Duration> now, Duration end) {
+    /// @param recovery the longest wait for starting nodes before a fault that needs a serving one
+    public Nemesis(
+            Schedule schedule,
+            FaultTarget arena,
+            Supplier<Duration> now,
+            Duration end,
+            Duration recovery) {
         this.schedule = schedule;
         this.arena = arena;
         this.now = now;
         this.end = end;
+        this.recovery = recovery;
     }
 
     public void start() {
@@ -47,6 +55,9 @@ public final class Nemesis {
                 var early = planned.from().minus(now.get());
                 if (early.isPositive()) {
                     Thread.sleep(early);
+                }
+                if (planned.fault().kind().needsServingNode()) {
+                    arena.awaitServing(recovery);
                 }
                 if (now.get().compareTo(end) >= 0) {
                     return;

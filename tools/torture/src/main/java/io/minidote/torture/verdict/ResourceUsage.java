@@ -82,7 +82,7 @@ public final class ResourceUsage {
                 long peak = Collections.max(series.getValue().values());
                 if (resource == Resource.MEMORY && peak > memoryLimit) {
                     findings.add(
-                            "%s used %d MiB of memory, but has only %d"
+                            "%s used %d MiB of memory, but may use only %d"
                                     .formatted(
                                             node.getKey(),
                                             Math.ceilDiv(peak, MIB),

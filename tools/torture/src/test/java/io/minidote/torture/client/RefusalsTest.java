@@ -14,6 +14,8 @@ class RefusalsTest {
                 .isEqualTo("TIMEOUT this replica still lacks {…} of the clock");
         assertThat(Refusals.kind("LOADING waiting for n2#b60cfb76f33318a7, 12.5 % of 3 MiB"))
                 .isEqualTo("LOADING waiting for NODE, N % of N MiB");
+        assertThat(Refusals.kind("asking [a#1f, b#2e]: 2 % of java's state (3.1 MiB, copying)"))
+                .isEqualTo("asking [NODE]: N % of a state");
     }
 
     @Test

@@ -74,6 +74,6 @@ class ResourceUsageTest {
                         run(1, Resource.MEMORY, second -> second == 7 ? 513 * MIB : MIB, _ -> MIB)
                                 .judge()
                                 .findings())
-                .containsExactly("n1 used 513 MiB of memory, but has only 512");
+                .containsExactly("n1 used 513 MiB of memory, but may use only 512");
     }
 }
