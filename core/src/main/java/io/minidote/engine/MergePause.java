@@ -11,6 +11,7 @@ import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.TreeMap;
 
@@ -38,6 +39,7 @@ final class MergePause {
 
     private final ReplicaContext context;
     private final Evictor evictor;
+    private final Duration patience;
     private Step step = Step.WAITING;
     private Instant until;
 
@@ -59,12 +61,12 @@ final class MergePause {
                         theirs.heads(),
                         theirs.time(),
                         theirs.chains());
-        until = after(PATIENCE + (int) (context.state.weight() / WEIGHT_IN_INTERVAL));
+        patience = intervals(PATIENCE + (int) (context.state.weight() / WEIGHT_IN_INTERVAL));
+        until = context.steadyTime.plus(patience);
     }
 
-    private Instant after(int intervals) {
-        return context.steadyTime.plus(
-                Durations.times(context.settings.limits().retryAfter(), intervals));
+    private Duration intervals(int count) {
+        return Durations.times(context.settings.limits().retryAfter(), count);
     }
 
     boolean isOver() {
@@ -77,14 +79,17 @@ final class MergePause {
 
     /// Continues at the end of a step, when all its transactions are appended.
     void advance(PauseTurns turns) {
-        var isLate = context.steadyTime.isAfter(until);
         if (step == Step.WAITING) {
+            // With equal limits, all members that wait for a silent one would pause together.
+            var isLate =
+                    context.steadyTime.isAfter(
+                            until.plus(Durations.times(patience, turns.ahead())));
             if (((turns.ask() && !context.donor.isBusy()) || isLate) && !servesAlone()) {
                 step = Step.DRAINING;
-                until = after(1);
+                until = context.steadyTime.plus(intervals(1));
                 context.pause("merging the state of %s in place".formatted(donor.name()));
             }
-        } else if (step == Step.DRAINING && (isLate || isDrained())) {
+        } else if (step == Step.DRAINING && (context.steadyTime.isAfter(until) || isDrained())) {
             step = Step.OVER;
             context.hybridClock.follow(theirs.time(), context.machineClocks.now());
             var own = context.saved();

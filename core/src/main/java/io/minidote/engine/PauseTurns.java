@@ -4,6 +4,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import java.time.Instant;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -49,19 +50,32 @@ final class PauseTurns {
 
     /// Repeats the requests that are due, and returns whether all members have agreed.
     boolean ask() {
-        var missing =
-                context.membership().remaining().stream()
-                        .filter(member ->
-                                connected.contains(member.name())
-                                        && context.accepts(member, PeerMessage.OfPause.LEVEL)
-                                        && !agreed.contains(member.name()))
-                        .toList();
+        var missing = missing();
+
         if (!context.steadyTime.isBefore(nextAsk)) {
             nextAsk = context.steadyTime.plus(context.settings.limits().retryAfter());
             missing.forEach(
                     member -> context.send(member.name(), new PeerMessage.AskToPause(round)));
         }
         return missing.isEmpty();
+    }
+
+    private List<ReplicaId> missing() {
+        return context.membership().remaining().stream()
+                .filter(member ->
+                        connected.contains(member.name())
+                                && context.accepts(member, PeerMessage.OfPause.LEVEL)
+                                && !agreed.contains(member.name()))
+                .toList();
+    }
+
+    /// The number of members that have not agreed, and go first.
+    int ahead() {
+        return (int) missing().stream().filter(this::goesFirst).count();
+    }
+
+    private boolean goesFirst(ReplicaId member) {
+        return member.name().compareTo(context.self.name()) < 0;
     }
 
     void received(ReplicaId from, PeerMessage.OfPause message) {
@@ -85,7 +99,7 @@ final class PauseTurns {
     private boolean yieldsTo(ReplicaId member) {
         return !context.hasEnded
                 && (isWanted
-                        ? member.name().compareTo(context.self.name()) < 0
+                        ? goesFirst(member)
                         : !context.isCatchingUp || context.stateFetcher.isBusy());
     }
 }

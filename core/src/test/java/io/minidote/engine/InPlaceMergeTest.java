@@ -188,6 +188,34 @@ class InPlaceMergeTest extends TransferScenario {
     }
 
     @Test
+    void twoMembersThatWaitForAMuteThirdDoNotPauseTogether() {
+        var three = Cluster.running("a", "b", "c");
+        three.layout = Layout.TINY.within(_ -> false);
+        var both = List.of(three.machine("a"), three.machine("b"));
+        both.forEach(Machine::restart);
+        three.settle();
+        three.cut("a", "b");
+        three.cut("a", "c");
+        three.cut("b", "c");
+        for (var machine : both) {
+            write(machine, 0, 3);
+            machine.prune();
+            machine.holdMerge = true;
+            machine.step(
+                    new Input.Connected("c"),
+                    new Input.Connected(machine == both.getFirst() ? "b" : "a"));
+        }
+        mend(three);
+        three.fate = message -> message.from().equals("c") ? List.of() : List.of(message);
+
+        for (var i = 0; i < 90; i++) {
+            three.pass(500);
+        }
+
+        assertThat(both).filteredOn(machine -> machine.paused.isPresent()).hasSize(1);
+    }
+
+    @Test
     void twoMembersPauseOneAfterTheOther() {
         begin(_ -> false);
         write(a, 0, 30);

@@ -592,4 +592,8 @@ final class RunningNode {
         run.tell(new Event.Answered(self, answered.request(), response, published));
         answered.asker().answered(response);
     }
+
+    boolean awaitsMerge() {
+        return subject.awaitsMerge();
+    }
 }

@@ -212,6 +212,10 @@ final class SimulatedNode {
         return running.flatMap(life -> life.door);
     }
 
+    boolean awaitsMerge() {
+        return running.filter(RunningNode::awaitsMerge).isPresent();
+    }
+
     boolean isUp() {
         return running.isPresent();
     }

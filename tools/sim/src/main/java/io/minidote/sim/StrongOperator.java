@@ -39,6 +39,7 @@ final class StrongOperator {
     private boolean isCalm;
     private boolean isChain;
     private boolean isDone;
+
     private int rounds;
 
     StrongOperator(Run run, Nodes nodes, Chance chance, Workload workload) {
@@ -121,7 +122,7 @@ final class StrongOperator {
                             Asker.NOBODY);
                 }
             }
-        } else if (++rounds == PATIENCE || needsRestart(node, members)) {
+        } else if ((!awaitsMerge() && ++rounds == PATIENCE) || needsRestart(node, members)) {
             node.published().strong().group().ifPresent(group -> run.tell(stuck(group, members)));
             rounds = 0;
             restart(node);
@@ -131,6 +132,14 @@ final class StrongOperator {
                     .filter(each -> !answered.contains(each.self()))
                     .forEach(this::readNewest);
         }
+    }
+
+    /// No link reports the cuts of a chain, so a member behind one seems to pause. A node then
+    /// waits long for its turn to merge in place, and its calls need that state.
+    private boolean awaitsMerge() {
+        return isChain
+                && run.has(Feature.MERGES_IN_PLACE)
+                && nodes.stream().anyMatch(SimulatedNode::awaitsMerge);
     }
 
     /// In a chain a member can't know the data of all others, so it may have no advice.

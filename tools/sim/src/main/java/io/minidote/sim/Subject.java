@@ -8,6 +8,7 @@ import io.minidote.engine.Replica;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
+import io.minidote.replica.Status;
 import io.minidote.state.SavedState;
 import io.minidote.storage.Disk;
 import io.minidote.strong.GroupEntry;
@@ -24,6 +25,11 @@ public interface Subject {
     /// The room in the log that is reserved for transactions which wait for others.
     default long waitingBytes() {
         return 0;
+    }
+
+    /// Whether it has fetched a state, and has not merged it yet.
+    default boolean awaitsMerge() {
+        return false;
     }
 
     /// Makes simulated replicas and the objects below them.
@@ -68,6 +74,15 @@ public interface Subject {
             @Override
             public long waitingBytes() {
                 return replica.waitingBytes();
+            }
+
+            @Override
+            public boolean awaitsMerge() {
+                return replica.status()
+                        .states()
+                        .fetching()
+                        .filter(it -> it.stage() == Status.Transfer.Stage.MERGING)
+                        .isPresent();
             }
         };
     }
