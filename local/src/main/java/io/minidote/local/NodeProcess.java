@@ -51,6 +51,7 @@ public final class NodeProcess {
                     "-XX:Tier0",
                     "-XX:Tier3",
                     "-XX:Tier4",
+                    "-XX:Loop",
                     "-XX:NmethodSweepActivity=",
                     "-XX:G1",
                     "-XX:NewSize=",
