@@ -40,6 +40,10 @@ final class MergePause {
     private final ReplicaContext context;
     private final Evictor evictor;
     private final Duration patience;
+
+    /// The most members that were ahead of this one.
+    private int ahead;
+
     private Step step = Step.WAITING;
     private Instant until;
 
@@ -81,9 +85,8 @@ final class MergePause {
     void advance(PauseTurns turns) {
         if (step == Step.WAITING) {
             // With equal limits, all members that wait for a silent one would pause together.
-            var isLate =
-                    context.steadyTime.isAfter(
-                            until.plus(Durations.times(patience, turns.ahead())));
+            ahead = Math.max(ahead, turns.ahead());
+            var isLate = context.steadyTime.isAfter(until.plus(Durations.times(patience, ahead)));
             if (((turns.ask() && !context.donor.isBusy()) || isLate) && !servesAlone()) {
                 step = Step.DRAINING;
                 until = context.steadyTime.plus(intervals(1));

@@ -583,7 +583,7 @@ public final class Replica {
                     .forEach(to -> context.sentBounds().gave(to, context.delivered()));
             context.donor.begin(context.saved());
         }
-        if (!failover.isDraining()) { // a merge in place would end the drain
+        if (!failover.isStopping()) { // a merge in place would end the drain, and delay the stop
             mergeHandler.advancePause();
         }
         if (mergeHandler.hasHandedOver()) {

@@ -344,6 +344,7 @@ public final class StateFetcher {
                 return; // the announcement has overtaken the chunks of an earlier transfer
             }
             fetch.number = state.transfer();
+            attemptBegan = now; // the wait for the donor was no work, and earns no rest
             note("fetching the state of " + from);
             open(fetch, false);
         }

@@ -179,12 +179,12 @@ class InPlaceMergeTest extends TransferScenario {
         b.step(new Input.Drain(new Cluster.Asked("stop"), Instant.MAX));
         pass(3);
         assertThat(b.answer("stop")).isEqualTo(Cluster.NOT_YET);
-        assertThat(b.replays).isEmpty();
         cluster.fate = List::of;
         pass(10);
 
         assertThat(b.answer("stop")).isEqualTo(new Response.Acknowledged(1));
         assertThat(a.view.objects().count(BUCKET).keys()).isEqualTo(31);
+        assertThat(b.replays).isEmpty();
     }
 
     @Test

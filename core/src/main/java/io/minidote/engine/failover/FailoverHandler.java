@@ -72,8 +72,9 @@ public final class FailoverHandler {
         return isStarting;
     }
 
-    public boolean isDraining() {
-        return !drains.isEmpty();
+    /// Whether a drain has begun.
+    public boolean isStopping() {
+        return isStopping;
     }
 
     public boolean isIdle() {

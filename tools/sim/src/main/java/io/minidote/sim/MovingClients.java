@@ -61,8 +61,12 @@ final class MovingClients {
         run.agenda.in(chance.between(300_000, 900_000), this::restartOne);
     }
 
+    /// A drained replica merges nothing in place, so such runs restart it also at their end.
     private void restart(SimulatedNode node) {
-        if (!done) {
+        if (done && run.has(Feature.MERGES_IN_PLACE)) {
+            node.crash(false);
+            run.agenda.in(1, node::start);
+        } else if (!done) {
             node.crash(false);
             nodes.forEach(other -> other.hint(new Input.Disconnected(node.name())));
             clients.forEach(Client::act);

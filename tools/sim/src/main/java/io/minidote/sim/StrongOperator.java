@@ -139,7 +139,8 @@ final class StrongOperator {
     private boolean awaitsMerge() {
         return isChain
                 && run.has(Feature.MERGES_IN_PLACE)
-                && nodes.stream().anyMatch(SimulatedNode::awaitsMerge);
+                && nodes.stream()
+                        .anyMatch(node -> !answered.contains(node.self()) && node.awaitsMerge());
     }
 
     /// In a chain a member can't know the data of all others, so it may have no advice.

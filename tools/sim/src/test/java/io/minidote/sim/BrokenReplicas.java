@@ -52,6 +52,11 @@ final class BrokenReplicas {
             return real.waitingBytes();
         }
 
+        @Override
+        public boolean awaitsMerge() {
+            return real.awaitsMerge();
+        }
+
         /// More steps of the real replica in the middle of one.
         final List<Action> stepAgain(Input... inputs) {
             return real.step(List.of(inputs));
