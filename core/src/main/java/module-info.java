@@ -108,6 +108,7 @@ module io.minidote.core {
     exports io.minidote.store to
             io.minidote.storage,
             io.minidote.doors,
+            io.minidote.search,
             io.minidote.node,
             io.minidote.sim;
     exports io.minidote.strong to

@@ -3,6 +3,7 @@ package io.minidote.search.index;
 import io.minidote.base.Bytes;
 import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Definition;
+import io.minidote.search.schema.Source;
 import io.minidote.state.StoredIndex;
 import io.minidote.state.View;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.lucene.document.LongPoint;
 import org.apache.lucene.index.DirectoryReader;
@@ -29,6 +31,9 @@ final class Index {
 
     private static final int BYTES_PER_CHANGE = 120;
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
+
+    /// After a shorter step back of the clock, expired content stays hidden from searches.
+    private static final long SMALL_STEP_MILLIS = 1_000;
 
     enum Phase {
         /// The files differ from the data in unknown keys.
@@ -68,6 +73,10 @@ final class Index {
     /// The documents that expire before this time are among the changes.
     private long nextExpiry = View.NEVER;
 
+    /// The files may lack content that has expired up to this time. The indexer raises it without
+    /// the lock.
+    private final AtomicLong latestExpiry = new AtomicLong();
+
     Index(StoredIndex name, Definition definition) {
         this.name = name;
         this.definition = definition;
@@ -96,6 +105,27 @@ final class Index {
         changes = new HashMap<>();
         changedBytes = 0;
         overlay = null;
+    }
+
+    /// Reads a key for the files.
+    Source source(View view, Bytes key) {
+        var source = Source.in(view, name.bucket(), key, definition);
+        latestExpiry.accumulateAndGet(source.since(), Math::max);
+        return source;
+    }
+
+    /// A clock that is set back shows expired content again. No journal names its keys, so a repair
+    /// has to find them.
+    ///
+    /// @return the earliest time from `now` on for which the files are right
+    long followClock(long now) {
+        var latest = latestExpiry.get();
+        if (latest > now + SMALL_STEP_MILLIS) {
+            latestExpiry.set(0);
+            loseTrack();
+            return now;
+        }
+        return Math.max(now, latest);
     }
 
     /// Counts the expiry of a key or field as a change.

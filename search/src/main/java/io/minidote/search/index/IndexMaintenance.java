@@ -1,6 +1,5 @@
 package io.minidote.search.index;
 
-import io.minidote.search.schema.Source;
 import io.minidote.state.TakenBack;
 import io.minidote.state.View;
 import java.io.IOException;
@@ -68,10 +67,7 @@ final class IndexMaintenance {
                 open.beginLoad();
             }
             for (var change : changes) {
-                open.update(
-                        Source.in(view, index.name.bucket(), change.key, index.definition),
-                        known,
-                        true);
+                open.update(index.source(view, change.key), known, true);
             }
             publish(open, changes);
             written = System.nanoTime();

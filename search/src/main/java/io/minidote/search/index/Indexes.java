@@ -6,6 +6,7 @@ import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.SearchException;
 import io.minidote.state.StoredIndex;
 import io.minidote.state.View;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -102,7 +103,15 @@ public final class Indexes {
             readDefinitions(portion.view());
             wake();
         }
-        return portion.view().at(clock);
+        var view = portion.view().at(clock);
+        var now = view.time().millis();
+        var earliest = now;
+        for (var index : all) {
+            earliest = Math.max(earliest, index.followClock(now));
+        }
+        return earliest == now
+                ? view
+                : portion.view().at(InstantSource.fixed(Instant.ofEpochMilli(earliest)));
     }
 
     private static boolean covers(Index index, Bytes bucket, Bytes key) {

@@ -1,7 +1,6 @@
 package io.minidote.search.index;
 
 import io.minidote.base.Bytes;
-import io.minidote.search.schema.Source;
 import io.minidote.state.View;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -40,7 +39,7 @@ final class Repair {
         var isWalking = document == old.maxDoc();
         var bucket = index.name.bucket();
         for (var key : isWalking ? keysOfData(view) : keysOfFiles()) {
-            var source = Source.in(view, bucket, key, index.definition);
+            var source = index.source(view, key);
             if (isWalking || !source.exists()) {
                 files.update(source, known, false);
             }
@@ -52,10 +51,12 @@ final class Repair {
         return isWalking && place == 0;
     }
 
+    /// Expired keys are among them: see [Index#followClock].
     private List<Bytes> keysOfData(View view) {
         var keys = new ArrayList<Bytes>();
         place =
-                view.bucket(index.name.bucket())
+                view.objects()
+                        .keys(index.name.bucket())
                         .walk(
                                 place,
                                 PORTION,

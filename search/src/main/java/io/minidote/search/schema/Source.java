@@ -121,6 +121,17 @@ public final class Source {
                 slot.get(RecursiveResetMap.TYPE).dueAfter(time.millis()).orElse(View.NEVER));
     }
 
+    /// From this time on the key has looked as it does now. Before it, expired content may show.
+    public long since() {
+        var now = time.millis();
+        if (slot.deadline() <= now) {
+            return slot.deadline();
+        }
+        var hasExpiredFields =
+                slot.get(RecursiveResetMap.TYPE).dueAfter(0).orElse(View.NEVER) <= now;
+        return hasExpiredFields ? now : 0;
+    }
+
     /// A field of the hash.
     public @Nullable Bytes field(Bytes name) {
         var value = hash.get(new Field<>(name, StringValue.TYPE));

@@ -43,6 +43,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /// A search equals a scan of its view, at each stage of the indexing work. The seed chooses
@@ -187,6 +188,34 @@ class ScanComparisonTest {
             assertThat(SteppedNode.search(view, HASHES, SteppedNode.words("@t:{a}")).rows())
                     .extracting(Row::key)
                     .containsExactly(Bytes.of("k3"));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "EXPIRE k1 1000, false",
+        "EXPIRE k1 1000, true",
+        "HEXPIRE k1 1000 FIELDS 1 t, false",
+        "HEXPIRE k1 1000 FIELDS 2 t n, true"
+    })
+    void expiredContentReturnsWhenTheClockIsSetBack(String expiry, boolean isFirstBuild)
+            throws IOException {
+        var node = nodes.getFirst();
+        node.call("HSET k1 t a n 1");
+        node.call(expiry);
+        if (!isFirstBuild) {
+            node.refresh(BOTH).close();
+        }
+        var query = SteppedNode.words("@t:{a}");
+
+        node.clockAhead = Duration.ofHours(1);
+        try (var view = node.refresh(BOTH)) {
+            assertThat(SteppedNode.search(view, HASHES, query).rows()).isEmpty();
+        }
+        node.clockAhead = Duration.ZERO;
+
+        try (var view = node.open(BOTH)) {
+            assertThat(SteppedNode.search(view, HASHES, query).rows()).hasSize(1);
         }
     }
 

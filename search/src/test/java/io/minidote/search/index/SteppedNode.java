@@ -41,6 +41,7 @@ final class SteppedNode implements AutoCloseable {
     /// How often the journal did not know all changes.
     int gaps;
 
+    volatile Duration clockAhead = Duration.ZERO;
     volatile long freeHeap = Long.MAX_VALUE;
 
     SteppedNode(Configuration configuration, MemoryNetwork network) throws IOException {
@@ -49,7 +50,10 @@ final class SteppedNode implements AutoCloseable {
         files = node.folder().orElseThrow().resolve("search");
         indexes =
                 new Indexes(
-                        this::take, node::now, 16 << 20, new GraphMemory(4 << 20, () -> freeHeap));
+                        this::take,
+                        () -> node.now().plus(clockAhead),
+                        16 << 20,
+                        new GraphMemory(4 << 20, () -> freeHeap));
         indexer = new Indexer(indexes, Optional.of(files));
         door = RedisDoor.open(RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none());
         client = door.connect("test");
