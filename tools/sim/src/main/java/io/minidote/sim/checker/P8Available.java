@@ -60,7 +60,7 @@ public final class P8Available extends Checker {
     /// The first refusal of each replica that is about to stop for a merge in place.
     private final Map<ReplicaId, Long> pausing = new HashMap<>();
 
-    /// The limit of each begun drain. A merge in place waits for its end.
+    /// The limit of each begun drain. A paused replica refuses clients until it stops.
     private final Map<ReplicaId, Duration> drains = new HashMap<>();
 
     private long now;
