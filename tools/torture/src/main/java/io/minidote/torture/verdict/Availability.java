@@ -13,8 +13,8 @@ import java.util.List;
 /// Checks that every node replied when it was able to (P8).
 ///
 /// A node must reply to every request, except during a fault of its own process or disk, and until
-/// its first reply after such a fault. Faults of links, clocks and other nodes are no exception,
-/// even if they cut the node off from all others.
+/// it has answered a request from after that fault. Faults of links, clocks and other nodes are no
+/// exception, even if they cut the node off from all others.
 ///
 /// A full node may also answer `LOADING` from the beginning of a merge in place until it serves
 /// again.
@@ -85,11 +85,11 @@ public final class Availability {
                         .filter(one -> one.fault().kind().track() == FaultKind.Track.PROCESSES)
                         .filter(one -> one.fault().nodes().contains(node))
                         .toList();
-        var lastAnswer = Duration.ZERO;
+        var latestServed = Duration.ZERO;
         for (var one : asked) {
-            var owes = owes(one, lastAnswer, own);
-            if (one.answered()) {
-                lastAnswer = one.to();
+            var owes = owes(one, latestServed, own);
+            if (one.answered() && one.from().compareTo(latestServed) > 0) {
+                latestServed = one.from();
             }
             if (!owes) {
                 continue;
@@ -111,12 +111,12 @@ public final class Availability {
         }
     }
 
-    private static boolean owes(Asked asked, Duration lastAnswer, List<FaultRecord> own) {
+    private static boolean owes(Asked asked, Duration latestServed, List<FaultRecord> own) {
         return own.stream()
                 .noneMatch(fault ->
                         fault.overlaps(asked.from().minus(SETTLING), asked.to())
                                 || fault.to().compareTo(asked.from()) <= 0
-                                        && lastAnswer.compareTo(fault.to()) <= 0);
+                                        && latestServed.compareTo(fault.to()) <= 0);
     }
 
     private boolean isCutOff(Asked asked) {

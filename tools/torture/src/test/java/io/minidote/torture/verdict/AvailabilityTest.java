@@ -66,6 +66,19 @@ class AvailabilityTest {
         assertThat(after.held()).isFalse();
     }
 
+    /// A frozen node completes the requests that it had read, and catches up only then.
+    @Test
+    void theReplyToARequestFromBeforeTheRepairDoesNotEndTheFault() {
+        var verdict =
+                judge(
+                        List.of(killed("n1", 10, 15)),
+                        asked(10, 16, ""),
+                        asked(21, 28, "no answer"),
+                        asked(29, 30, ""),
+                        asked(31, 38, "no answer"));
+        assertThat(verdict.findings()).containsExactly("n1, asked at 31.0 s: no answer");
+    }
+
     @Test
     void onlyAFullNodeMayPauseForAMergeAndNotForLong() {
         var merging = "refused with LOADING merging the state of n2 in place";
