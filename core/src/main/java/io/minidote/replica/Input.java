@@ -127,6 +127,10 @@ public sealed interface Input {
     /// @param isFreeze whether that took so long that the peers have lost their connections
     record Stalled(boolean isFreeze) implements OfFailover {}
 
+    /// The peers that the link has reached or is about to reach. A catch-up waits for them even
+    /// before their [Connected], which may follow their first messages.
+    record Connecting(List<String> peers) implements OfFailover {}
+
     /// Whether the node has a trouble for which clients should prefer another one.
     record Troubled(boolean isTroubled) implements OfFailover {}
 

@@ -145,6 +145,38 @@ class FailoverTest extends RemovalScenario {
     }
 
     @Test
+    void theCatchUpWaitsForAMemberWhoseMessagesPrecedeItsConnection() {
+        loseUpdatesFor("a");
+        b.update(increment(1));
+        var shown = b.view.clock();
+        start(a, FailoverSettings.USUAL);
+        a.step(new Input.Connecting(List.of("b")));
+        pass(3_500);
+        assertThat(a.replica.isReadable()).isFalse();
+        cluster.fate = List::of;
+        cluster.introduce("a", "b", "c");
+        pass(4_000);
+        assertThat(a.replica.isReadable()).isTrue();
+        assertThat(a.view.clock().covers(shown)).isTrue();
+        assertThat(actions(a, Action.CatchUpExpired.class)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 100", "false, 5000"})
+    void theWaitForAConnectingMemberEnds(boolean attemptFails, int endsAfter) {
+        cluster.isolate("a");
+        start(a, FailoverSettings.USUAL);
+        a.step(new Input.Connecting(List.of("b")));
+        pass(3_500);
+        assertThat(a.replica.isReadable()).isFalse();
+        if (attemptFails) {
+            a.step(new Input.Connecting(List.of()));
+        }
+        pass(endsAfter);
+        assertThat(a.replica.isReadable()).isTrue();
+    }
+
+    @Test
     void aCutOffReplicaServesWithoutFurtherWaits() {
         cluster.isolate("a");
         start(a, FailoverSettings.USUAL);

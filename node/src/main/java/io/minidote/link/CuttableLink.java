@@ -114,6 +114,11 @@ public final class CuttableLink implements Link {
     }
 
     @Override
+    public List<String> connecting() {
+        return link.connecting().stream().filter(peer -> !cut.contains(peer)).toList();
+    }
+
+    @Override
     public boolean isExpelled() {
         return link.isExpelled();
     }

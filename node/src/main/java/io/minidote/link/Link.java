@@ -50,6 +50,15 @@ public interface Link extends AutoCloseable {
         return false;
     }
 
+    /// The peers that are connected, or likely to be soon: one direction works, or the first
+    /// attempt has not ended.
+    default List<String> connecting() {
+        return status().peers().entrySet().stream()
+                .filter(peer -> peer.getValue().connected())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
     /// Whether a member refuses this node as banned, and no other member is connected.
     default boolean isExpelled() {
         return false;

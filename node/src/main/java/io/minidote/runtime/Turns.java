@@ -74,6 +74,8 @@ final class Turns {
     /// The latest pause of [#pacing] that the replica has been told.
     private long toldPause;
 
+    private List<String> toldConnecting = List.of();
+
     /// The peers whose messages waited in a backlog after the latest turn.
     private List<String> backlogged = List.of();
 
@@ -111,6 +113,8 @@ final class Turns {
     private void begin(List<Input> more) throws IOException {
         node.archive.begin(node.incarnation(), node.writer.appendedBytes());
         toldPause = 0;
+        toldConnecting = List.of();
+
         var inputs = new ArrayList<Input>();
         inputs.add(new Input.Room(node.incarnation().log().room()));
         inputs.add(new Input.Tick(node.clock.now(), Instant.now()));
@@ -180,6 +184,7 @@ final class Turns {
             toldExpelled = !toldExpelled;
             inputs.add(new Input.Expelled(toldExpelled));
         }
+        addConnecting(inputs);
         for (var peer : backlogged) {
             inputs.add(new Input.Arriving(peer)); // or its updates would be pulled from others
         }
@@ -221,6 +226,17 @@ final class Turns {
             renew();
         } else if (startingOver.isPresent()) {
             startOver();
+        }
+    }
+
+    private void addConnecting(List<Input> inputs) {
+        var peers =
+                node.link.isPresent() && node.failover.isCatchingUp()
+                        ? node.link.get().connecting()
+                        : List.<String>of();
+        if (!peers.equals(toldConnecting)) {
+            toldConnecting = peers;
+            inputs.add(new Input.Connecting(peers));
         }
     }
 

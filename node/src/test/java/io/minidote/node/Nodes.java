@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
+import io.minidote.link.Link;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.link.PeerAddress;
 import io.minidote.replica.Change;
@@ -21,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 
 /// Nodes that run in one process and one network, by name, each with a folder of its own.
@@ -63,6 +65,17 @@ public final class Nodes implements AutoCloseable {
 
     Node open(String name) throws IOException {
         var node = Node.open(configuration(name), network);
+        running.put(name, node);
+        return node;
+    }
+
+    Node open(String name, UnaryOperator<Link> wrap) throws IOException {
+        var configuration = configuration(name);
+        var node =
+                Node.open(
+                        configuration,
+                        OwnedData.open(configuration),
+                        options -> wrap.apply(network.link(options)));
         running.put(name, node);
         return node;
     }

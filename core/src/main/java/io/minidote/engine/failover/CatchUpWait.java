@@ -44,7 +44,7 @@ final class CatchUpWait {
     }
 
     State step() {
-        var members = presence.connected();
+        var members = presence.reachable();
         if (round.isComplete(members, presence.now())) {
             if (round.began.isAfter(began) || !presence.isOlder(began, 1) || members.isEmpty()) {
                 return State.COMPLETE;
@@ -72,7 +72,7 @@ final class CatchUpWait {
         if (missing > 0) {
             return missing + " updates of other members are missing";
         }
-        var silent = round.silent(presence.connected());
+        var silent = round.silent(presence.reachable());
         return silent.isEmpty()
                 ? "waiting for the other members"
                 : "the clocks of %s are missing".formatted(silent);

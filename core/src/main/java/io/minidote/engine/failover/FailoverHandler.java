@@ -116,6 +116,7 @@ public final class FailoverHandler {
                     beginCatchUp();
                 }
             }
+            case Input.Connecting(var peers) -> presence.connecting(peers);
             case Input.Troubled troubled -> isTroubled = troubled.isTroubled();
         }
     }
@@ -227,13 +228,14 @@ public final class FailoverHandler {
         noteChange();
     }
 
-    /// A catch-up covers only the connected members.
+    /// A catch-up covers only the reachable members.
     private void noteUnreachable() {
-        var connected = presence.connected();
+        var reachable = presence.reachable();
         var names =
                 presence.others().stream()
-                        .filter(member -> !connected.contains(member))
+                        .filter(member -> !reachable.contains(member))
                         .map(ReplicaId::name)
+                        .distinct()
                         .toList();
         if (!names.isEmpty()) {
             context.note(

@@ -38,6 +38,7 @@ final class Presence {
     /// The members that were connected before a stall. The link needs a moment to find them again.
     private List<ReplicaId> expected = List.of();
 
+    private List<String> connecting = List.of();
     private Instant stalled = Instant.EPOCH;
     private Instant now = Instant.EPOCH;
     private Instant lastTick = Instant.EPOCH;
@@ -73,6 +74,10 @@ final class Presence {
 
     void connected(String peer) {
         contacts.put(peer, new Contact(now));
+    }
+
+    void connecting(List<String> peers) {
+        connecting = peers;
     }
 
     void disconnected(String peer) {
@@ -117,7 +122,20 @@ final class Presence {
     }
 
     List<ReplicaId> connected() {
-        return others().stream().filter(each -> isExpected(each) || contact(each) != null).toList();
+        return others().stream().filter(this::isConnected).toList();
+    }
+
+    /// The members that are connected or connecting.
+    List<ReplicaId> reachable() {
+        return others().stream().filter(each -> isConnected(each) || isConnecting(each)).toList();
+    }
+
+    private boolean isConnected(ReplicaId member) {
+        return isExpected(member) || contact(member) != null;
+    }
+
+    private boolean isConnecting(ReplicaId member) {
+        return connecting.contains(member.name()) && !contacts.containsKey(member.name());
     }
 
     /// The connected members that have sent a message lately.

@@ -185,6 +185,11 @@ public final class JGroupsLink implements Link {
     }
 
     @Override
+    public List<String> connecting() {
+        return peers.all().stream().filter(Peer::isConnecting).map(peer -> peer.name).toList();
+    }
+
+    @Override
     public boolean isExpelled() {
         return peers.isExpelled();
     }

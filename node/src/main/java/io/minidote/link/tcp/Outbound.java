@@ -52,6 +52,7 @@ final class Outbound implements Runnable {
         try {
             while (!peer.sendQueue.closed()) {
                 var address = peer.address(attempt);
+                var began = System.nanoTime();
                 try {
                     if (!peer.isBanned()) {
                         speak(open(address.place()), address);
@@ -67,6 +68,7 @@ final class Outbound implements Runnable {
                     LOG.debug("{}: no connection to {}: {}", self.name(), address, "" + broken);
                     attempt++;
                 }
+                peer.wasTried |= attempt != 1 || !wasSlowHandshake(began);
                 pause = peer.hearing() ? FIRST_PAUSE_NANOS : pause;
                 close();
                 peer.sendQueue.pause(pause);
@@ -77,6 +79,12 @@ final class Outbound implements Runnable {
         } finally {
             close();
         }
+    }
+
+    /// The first TLS handshake of a process can time out on a busy machine.
+    private boolean wasSlowHandshake(long began) {
+        return self.tls().isPresent()
+                && System.nanoTime() - began >= self.options().silence().toNanos();
     }
 
     private long longestPause() {
@@ -128,10 +136,13 @@ final class Outbound implements Runnable {
         }
         peer.bansUs = false;
         peer.isDown = false;
+
         refusals.welcome(address.place());
         LOG.debug("{}: connected to {}", self.name(), address);
         try (var out = new Transmitter(open, peer, self.line(), introduction.isExtended())) {
             peer.transmitter = out;
+            peer.wasTried = true;
+
             transmit(open, out, introduction);
         } finally {
             peer.transmitter = null;

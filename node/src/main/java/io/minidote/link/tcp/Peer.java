@@ -40,6 +40,9 @@ final class Peer {
     /// Whether its machine has refused the latest connection.
     volatile boolean isDown;
 
+    /// Whether an attempt to connect to it has had a result.
+    volatile boolean wasTried;
+
     private volatile boolean isBanned;
 
     private final long silenceNanos;
@@ -297,6 +300,10 @@ final class Peer {
     /// Does not wait for a hint that is being told.
     boolean connected() {
         return connected;
+    }
+
+    boolean isConnecting() {
+        return connected || !wasTried || transmitter != null || hearing();
     }
 
     boolean isBanned() {

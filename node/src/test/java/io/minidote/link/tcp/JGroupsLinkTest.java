@@ -85,6 +85,24 @@ class JGroupsLinkTest extends DiscoveryContract {
     }
 
     @Test
+    void aPeerIsConnectingDuringTheFirstAttemptAndWhileItIsHeard() throws Exception {
+        var atB = new Recorder();
+        Link b;
+        try (var _ = listen(address("a"))) {
+            var patient = Duration.ofMinutes(1);
+            b = start(options("b", "a").paced(Duration.ofMillis(50), patient, patient), atB);
+            assertThat(b.connecting()).containsExactly("a");
+        }
+        within(() -> assertThat(b.connecting()).isEmpty());
+        try (var socket = call(address("b").host(), address("b").port())) {
+            socket.getOutputStream().write(framed(hello("a", "b")));
+            within(() -> assertThat(b.connecting()).containsExactly("a"));
+        }
+        within(() -> assertThat(b.connecting()).isEmpty());
+        assertThat(atB.hints()).isEmpty();
+    }
+
+    @Test
     void helloMustBeOfOurVersionFromAnotherAndForUs() throws Exception {
         var atB = new Recorder();
         var b = start("b", atB, "a");
