@@ -131,7 +131,8 @@ public final class FileDisk implements Disk {
 
     @Override
     public long free() throws IOException {
-        return volume().free();
+        var free = volume().free();
+        return free + Math.min(GradualDeletion.on(volume()).pending(), Long.MAX_VALUE - free);
     }
 
     @Override
@@ -167,7 +168,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void delete(String name) throws IOException {
-        Files.delete(folder.resolve(name));
+        GradualDeletion.on(volume()).delete(this, name);
     }
 
     @Override

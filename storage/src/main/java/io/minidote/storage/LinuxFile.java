@@ -1,0 +1,117 @@
+package io.minidote.storage;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.Set;
+
+/// A file descriptor of Linux. The JDK cannot tell whether another process has a file open.
+final class LinuxFile {
+    /// The constants below have other values on other architectures.
+    private static final boolean IS_SUPPORTED =
+            System.getProperty("os.name", "").equals("Linux")
+                    && Set.of("amd64", "aarch64").contains(System.getProperty("os.arch", ""))
+                    && LinuxFile.class.getModule().isNativeAccessEnabled();
+
+    private static final int O_WRONLY = 1;
+    private static final int O_CLOEXEC = 0x80000;
+    private static final int F_SETSIG = 10;
+    private static final int F_SETLEASE = 1024;
+    private static final int F_WRLCK = 1;
+    private static final int F_UNLCK = 2;
+    private static final int SIGURG = 23;
+
+    /// Loaded at the first call.
+    private static final class Libc {
+        static final MethodHandle OPEN = function("open", true, ADDRESS, JAVA_INT);
+        static final MethodHandle FCNTL = function("fcntl", true, JAVA_INT, JAVA_INT, JAVA_INT);
+        static final MethodHandle TRUNCATE = function("ftruncate", false, JAVA_INT, JAVA_LONG);
+        static final MethodHandle SYNC = function("fdatasync", false, JAVA_INT);
+        static final MethodHandle CLOSE = function("close", false, JAVA_INT);
+
+        /// @param isVariadic whether the function declares only two parameters
+        @SuppressWarnings("restricted") // only used where native access is enabled
+        private static MethodHandle function(
+                String name, boolean isVariadic, MemoryLayout... parameters) {
+            var linker = Linker.nativeLinker();
+            var symbol = linker.defaultLookup().findOrThrow(name);
+            var type = FunctionDescriptor.of(JAVA_INT, parameters);
+            return isVariadic
+                    ? linker.downcallHandle(symbol, type, Linker.Option.firstVariadicArg(2))
+                    : linker.downcallHandle(symbol, type);
+        }
+    }
+
+    private interface Call {
+        int run() throws Throwable;
+    }
+
+    private final int descriptor;
+
+    private LinuxFile(int descriptor) {
+        this.descriptor = descriptor;
+    }
+
+    /// Empty on another system, without native access, and after an error.
+    static Optional<LinuxFile> openForWriting(Path path) {
+        if (!IS_SUPPORTED) {
+            return Optional.empty();
+        }
+        try (var arena = Arena.ofConfined()) {
+            var name = arena.allocateFrom(path.toAbsolutePath().toString());
+            var descriptor = call(() -> (int) Libc.OPEN.invokeExact(name, O_WRONLY | O_CLOEXEC));
+            return descriptor < 0 ? Optional.empty() : Optional.of(new LinuxFile(descriptor));
+        }
+    }
+
+    /// Whether the file has no name and no other descriptor. Linux grants a write lease only to the
+    /// sole descriptor of a file.
+    boolean isLastReference() {
+        return isUnlinked()
+                && control(F_SETSIG, SIGURG) // the usual signal of a lease would end the process
+                && control(F_SETLEASE, F_WRLCK)
+                && control(F_SETLEASE, F_UNLCK);
+    }
+
+    private boolean isUnlinked() {
+        try {
+            var self = Path.of("/proc/self/fd/" + descriptor);
+            return Files.getAttribute(self, "unix:nlink").equals(0);
+        } catch (IOException unknown) {
+            return false;
+        }
+    }
+
+    private boolean control(int command, int value) {
+        return call(() -> (int) Libc.FCNTL.invokeExact(descriptor, command, value)) == 0;
+    }
+
+    /// @return whether the new size is on disk
+    boolean truncate(long size) {
+        return call(() -> (int) Libc.TRUNCATE.invokeExact(descriptor, size)) == 0
+                && call(() -> (int) Libc.SYNC.invokeExact(descriptor)) == 0;
+    }
+
+    void close() {
+        var _ = call(() -> (int) Libc.CLOSE.invokeExact(descriptor));
+    }
+
+    /// A function that cannot be linked fails like any other.
+    private static int call(Call call) {
+        try {
+            return call.run();
+        } catch (Throwable _) {
+            return -1;
+        }
+    }
+}
