@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/// ByteCopies bytes between arrays and buffers.
+/// Copies bytes between arrays and buffers.
 ///
 /// Most keys and counters have a few words. For them, the checks and calls of a buffer's bulk
 /// methods take longer than copying word by word. The last word may overlap the one before it.
@@ -18,7 +18,7 @@ final class ByteCopies {
 
     private ByteCopies() {}
 
-    /// ByteCopies to the beginning of an array.
+    /// Copies to the beginning of an array.
     static void get(ByteBuffer from, int offset, byte[] to, int length) {
         if (length < Long.BYTES) {
             for (var i = 0; i < length; i++) {
@@ -36,7 +36,7 @@ final class ByteCopies {
         }
     }
 
-    /// ByteCopies from the beginning of an array.
+    /// Copies from the beginning of an array.
     static void put(byte[] from, ByteBuffer to, int offset, int length) {
         if (length < Long.BYTES || length > MOST_BY_WORDS) {
             to.put(offset, from, 0, length);

@@ -259,7 +259,16 @@ public class ByteWriter {
         writeRaw(value);
     }
 
+    /// The same for a range of a buffer, whose position stays.
+    public void writeBytes(ByteBuffer from, int offset, int count) {
+        writeVarint(count);
+        room(count);
+        from.get(offset, buffer, length, count);
+        length += count;
+    }
+
     /// The bytes themselves, without their length.
+
     public void writeRaw(Bytes value) {
         if (value.length() > LARGE) {
             refer(value);

@@ -36,7 +36,7 @@ public final class DraftCodec {
     public static void objects(
             List<Objects.Entry<?, ?, ?>> objects, int level, SavedCodec.Sink sink) {
         if (level >= SavedCodec.IMAGE_LEVEL) {
-            var images = new ImageChunks(SavedCodec.CHUNK_BYTES, sink::chunk);
+            var images = new ImageChunks(SavedCodec.CHUNK_BYTES, sink);
             objects.forEach(object -> images.write(object));
             images.flush();
         } else {

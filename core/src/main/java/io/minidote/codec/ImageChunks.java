@@ -8,7 +8,6 @@ import io.minidote.state.Objects;
 import io.minidote.state.Slot;
 import io.minidote.store.KeyMap;
 import java.nio.ByteBuffer;
-import java.util.function.Consumer;
 
 /// Writes objects as they lie in memory, in chunks of bounded size. [ImageChunkReader] reads them.
 ///
@@ -28,12 +27,12 @@ final class ImageChunks implements ImageWriter.Sink {
     static final int BUCKET = 5;
 
     private final int chunkBytes;
-    private final Consumer<Bytes> chunks;
+    private final SavedCodec.Sink chunks;
     private final ByteWriter out = new ByteWriter();
     private final ImageWriter image = new ImageWriter(this);
 
     /// @param chunkBytes the size at which a chunk ends; at most one record exceeds it
-    ImageChunks(int chunkBytes, Consumer<Bytes> chunks) {
+    ImageChunks(int chunkBytes, SavedCodec.Sink chunks) {
         this.chunkBytes = chunkBytes;
         this.chunks = chunks;
     }
@@ -51,10 +50,11 @@ final class ImageChunks implements ImageWriter.Sink {
                     }
 
                     @Override
-                    public void acceptBytes(Bytes key, Bytes value) {
+                    public void acceptBytes(
+                            ByteBuffer memory, int offset, int keyLength, int valueLength) {
                         begin(RECORD);
-                        out.writeBytes(key);
-                        out.writeBytes(value);
+                        out.writeBytes(memory, offset, keyLength);
+                        out.writeBytes(memory, offset + keyLength, valueLength);
                     }
                 });
     }
@@ -103,8 +103,11 @@ final class ImageChunks implements ImageWriter.Sink {
 
     /// Ends the current chunk.
     void flush() {
-        if (out.length() > 0) {
-            chunks.accept(out.toBytes());
+        if (out.length() >= SavedCodec.CHUNK_BYTES) {
+            out.moveTo(chunks::early); // copies would be as much garbage as the node has data
+            chunks.chunk(Bytes.EMPTY);
+        } else if (out.length() > 0) {
+            chunks.chunk(out.toBytes());
             out.clear();
         }
     }

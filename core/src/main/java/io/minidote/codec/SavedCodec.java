@@ -73,7 +73,7 @@ public final class SavedCodec {
         sink.chunk(writeHeader(saved, IMAGE_VERSION));
         writeAnswers(saved.view().answers(), chunkBytes, sink::chunk);
         var objects = saved.view().objects();
-        var images = new ImageChunks(chunkBytes, sink::chunk);
+        var images = new ImageChunks(chunkBytes, sink);
         objects.buckets().forEach(bucket -> images.write(bucket, objects.keys(bucket)));
         images.flush();
     }

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.ReplicaNumbers;
+import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 import java.util.List;
@@ -79,8 +80,11 @@ public interface KeyMap<V extends Weighed> extends Weighed {
 
         void accept(Bytes key, V value);
 
-        /// @param value as the [Form] of the map has written it, with its [KeyMap#numbers]
-        void acceptBytes(Bytes key, Bytes value);
+        /// The value is as the [Form] of the map has written it, with its [KeyMap#numbers].
+        ///
+        /// @param memory has the key from `offset` on, and the value behind it. The sink must
+        ///   neither keep it nor change its position
+        void acceptBytes(ByteBuffer memory, int offset, int keyLength, int valueLength);
     }
 
     /// Hands all entries to a sink, in the order of their places.

@@ -240,6 +240,14 @@ final class Records {
         return Bytes.from(blocks.chunk(record), valueAt(record), valueLength(record));
     }
 
+    void send(int record, KeyMap.Sink<?> sink) {
+        sink.acceptBytes(
+                blocks.chunk(record),
+                blocks.offset(record) + HEADER,
+                keyLength(record),
+                valueLength(record));
+    }
+
     /// The last eight bytes of a value, as [ByteWriter#writeLong] writes them.
     long end(int record) {
         var word = blocks.chunk(record).getLong(valueAt(record) + valueLength(record) - Long.BYTES);

@@ -264,7 +264,7 @@ final class TableReader<V extends Weighed> {
 
     private void send(int record, Boxes.Version boxes, KeyMap.Sink<V> sink) {
         switch (records.form(record)) {
-            case Records.BYTES -> sink.acceptBytes(records.key(record), records.value(record));
+            case Records.BYTES -> records.send(record, sink);
             case Records.BOXED -> sink.accept(records.key(record), boxed(record, boxes));
             default -> several(record, boxes).forEach(sink::accept);
         }

@@ -46,7 +46,6 @@ import io.minidote.state.SavedState;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
 import java.lang.management.ManagementFactory;
-import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.IdentityHashMap;
@@ -118,21 +117,14 @@ class KeyMergeTest {
                             RememberedReplies.NONE,
                             Upgrade.LEVEL,
                             View.NEVER);
-            var chunks = new ArrayDeque<Bytes>();
-            SavedCodec.write(
-                    new SavedState(0, view, new TreeMap<>(), HybridTime.ZERO, new TreeMap<>()),
-                    new SavedCodec.Sink() {
-                        @Override
-                        public void chunk(Bytes chunk) {
-                            chunks.add(chunk);
-                        }
-
-                        @Override
-                        public void early(ByteBuffer piece) {
-                            throw new AssertionError("a chunk of an image is short");
-                        }
-                    });
-            return chunks;
+            var chunks =
+                    SavedCodec.chunks(
+                            new SavedState(
+                                    0, view, new TreeMap<>(), HybridTime.ZERO, new TreeMap<>()));
+            assertThat(chunks)
+                    .as("a chunk of an image is short")
+                    .allMatch(chunk -> chunk.length() < 300 << 10);
+            return new ArrayDeque<>(chunks);
         }
 
         Side<S, O, E> reloaded(SharedBytes shared) {
