@@ -268,7 +268,6 @@ public class ByteWriter {
     }
 
     /// The bytes themselves, without their length.
-
     public void writeRaw(Bytes value) {
         if (value.length() > LARGE) {
             refer(value);

@@ -141,6 +141,7 @@ final class Outbound implements Runnable {
         LOG.debug("{}: connected to {}", self.name(), address);
         try (var out = new Transmitter(open, peer, self.line(), introduction.isExtended())) {
             peer.transmitter = out;
+            peer.hasAnswered = true;
             peer.wasTried = true;
 
             transmit(open, out, introduction);

@@ -43,6 +43,10 @@ final class Peer {
     /// Whether an attempt to connect to it has had a result.
     volatile boolean wasTried;
 
+    /// Whether one direction has ever worked, and whether both have.
+    volatile boolean hasAnswered;
+
+    private volatile boolean wasConnected;
     private volatile boolean isBanned;
 
     private final long silenceNanos;
@@ -200,6 +204,8 @@ final class Peer {
                 inbound.abandon();
             }
             inbound = newest;
+            hasAnswered = true;
+
             reading = false;
             process = introduction.process();
             told = introduction.address();
@@ -302,8 +308,10 @@ final class Peer {
         return connected;
     }
 
+    /// A slow first connection is replaced, so for a moment no direction may work.
     boolean isConnecting() {
-        return connected || !wasTried || transmitter != null || hearing();
+        var isSlow = hasAnswered && !wasConnected && !isDown && !isBanned;
+        return connected || !wasTried || isSlow || transmitter != null || hearing();
     }
 
     boolean isBanned() {
@@ -385,6 +393,7 @@ final class Peer {
         }
         connected = now;
         if (now) {
+            wasConnected = true;
             receiver.connected(name);
         } else {
             // All of it is sent anew once the peer is back; until then it would only take memory.

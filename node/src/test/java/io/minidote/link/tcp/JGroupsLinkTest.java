@@ -103,6 +103,22 @@ class JGroupsLinkTest extends DiscoveryContract {
     }
 
     @Test
+    void aPeerThatHasAnsweredIsConnectingBetweenTwoAttempts() throws Exception {
+        try (var a =
+                new ServerSocket(
+                        address("a").port(), 50, InetAddress.getByName(address("a").host()))) {
+            var b = start("b", new Recorder(), "a");
+            a.setSoTimeout(20_000);
+            within(() -> assertThat(b.connecting()).isEmpty());
+            speakTo("b", framed(hello("a", "b")));
+            for (var attempt = 0; attempt < 4; attempt++) {
+                a.accept().close();
+                assertThat(b.connecting()).containsExactly("a");
+            }
+        }
+    }
+
+    @Test
     void helloMustBeOfOurVersionFromAnotherAndForUs() throws Exception {
         var atB = new Recorder();
         var b = start("b", atB, "a");
