@@ -17,6 +17,8 @@ import io.minidote.node.Setting;
 import io.minidote.programs.Child;
 import io.minidote.programs.Program;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,13 +125,17 @@ class SecuredServerTest {
                                 Map.of(
                                         "redis.tls.certificate", tls.resolve("node.pem").toString(),
                                         "redis.tls.key", tls.resolve("node.key").toString()));
-                var client = socket(server, protocol)) {
+                var line = new HeldSocket(server.redis().getPort());
+                var client = secure(line, protocol)) {
+            client.startHandshake();
+            line.hold(); // a busy machine encrypts for longer than the node waits after the error
             var out = client.getOutputStream();
             out.write("*1\r\n+no bulk string\r\n".getBytes(StandardCharsets.US_ASCII));
             var more = new byte[1 << 20];
             for (var i = 0; i < 4; i++) {
                 out.write(more);
             }
+            line.release();
             var answer = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
             assertThat(answer).startsWith("-ERR Protocol error: expected '$'").endsWith("\r\n");
         }
@@ -172,6 +178,11 @@ class SecuredServerTest {
     }
 
     private static SSLSocket socket(Server server, String protocol) throws Exception {
+        return secure(
+                new Socket(InetAddress.getLoopbackAddress(), server.redis().getPort()), protocol);
+    }
+
+    private static SSLSocket secure(Socket line, String protocol) throws Exception {
         var context =
                 Tls.toNodes(
                         "--tls-",
@@ -181,7 +192,7 @@ class SecuredServerTest {
         var socket =
                 (SSLSocket)
                         context.getSocketFactory()
-                                .createSocket("127.0.0.1", server.redis().getPort());
+                                .createSocket(line, "127.0.0.1", line.getPort(), true);
         socket.setEnabledProtocols(new String[] {protocol});
         socket.setSoTimeout((int) PATIENCE.toMillis());
         return socket;
