@@ -143,6 +143,11 @@ public final class DiskWatch {
         }
 
         @Override
+        public void uncache(long at, long length) {
+            file.uncache(at, length);
+        }
+
+        @Override
         public void close() throws IOException {
             file.close();
         }

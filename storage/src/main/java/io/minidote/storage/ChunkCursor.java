@@ -38,6 +38,9 @@ final class ChunkCursor {
                     extent.start(),
                     Checksums.differ("chunk " + number, extent.checksum(), (int) crc.getValue()));
         }
+        if (!hasNext()) {
+            PageCache.dropBehind(file, extent.start() - SnapshotFormat.CHUNK_HEADER, extent.end());
+        }
         return Bytes.owning(piece);
     }
 }

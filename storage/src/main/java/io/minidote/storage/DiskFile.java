@@ -24,4 +24,7 @@ public interface DiskFile extends Closeable {
     /// Makes everything written before survive a crash. After a failure the content on disk is
     /// unknown.
     void sync() throws IOException;
+
+    /// Tells the system that some bytes won't be read soon. The content does not change.
+    default void uncache(long at, long length) {}
 }

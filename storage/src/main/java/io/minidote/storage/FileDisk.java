@@ -336,6 +336,11 @@ public final class FileDisk implements Disk {
         }
 
         @Override
+        public void uncache(long at, long length) {
+            LinuxFile.uncache(path, at, length);
+        }
+
+        @Override
         public synchronized void close() throws IOException {
             closed = true;
             reading.close();

@@ -83,6 +83,10 @@ final class GrowingSnapshot implements DiskFile {
         file.sync();
     }
 
+    /// Written bytes stay in the cache until a [ChunkCursor] has read them.
+    @Override
+    public void uncache(long at, long length) {}
+
     @Override
     public void close() throws IOException {
         file.close();

@@ -14,7 +14,7 @@ final class IncrementalSync implements DiskFile {
     private static final long SHORTEST_INTERVAL = 256 << 10;
 
     /// A sync of this many bytes is slow on most disks, and so no reason for a longer interval.
-    private static final long LONGEST_INTERVAL = 4 << 20;
+    static final long LONGEST_INTERVAL = 4 << 20;
 
     /// The interval has a byte for this time of the quickest sync: 125 MB/s. That sync shows the
     /// latency of the disk; the others also show its queue, which longer intervals would lengthen.
@@ -82,6 +82,11 @@ final class IncrementalSync implements DiskFile {
     public void sync() throws IOException {
         file.sync();
         unsynced = 0;
+    }
+
+    @Override
+    public void uncache(long at, long length) {
+        file.uncache(at, length);
     }
 
     @Override

@@ -15,7 +15,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
-/// A file descriptor of Linux. The JDK cannot tell whether another process has a file open.
+/// A file descriptor of Linux. The JDK cannot tell whether another process has a file open, and
+/// cannot remove a file from the page cache.
 final class LinuxFile {
     /// The constants below have other values on other architectures.
     private static final boolean IS_SUPPORTED =
@@ -23,6 +24,7 @@ final class LinuxFile {
                     && Set.of("amd64", "aarch64").contains(System.getProperty("os.arch", ""))
                     && LinuxFile.class.getModule().isNativeAccessEnabled();
 
+    private static final int O_RDONLY = 0;
     private static final int O_WRONLY = 1;
     private static final int O_CLOEXEC = 0x80000;
     private static final int F_SETSIG = 10;
@@ -30,6 +32,7 @@ final class LinuxFile {
     private static final int F_WRLCK = 1;
     private static final int F_UNLCK = 2;
     private static final int SIGURG = 23;
+    private static final int POSIX_FADV_DONTNEED = 4;
 
     /// Loaded at the first call.
     private static final class Libc {
@@ -37,6 +40,8 @@ final class LinuxFile {
         static final MethodHandle FCNTL = function("fcntl", true, JAVA_INT, JAVA_INT, JAVA_INT);
         static final MethodHandle TRUNCATE = function("ftruncate", false, JAVA_INT, JAVA_LONG);
         static final MethodHandle SYNC = function("fdatasync", false, JAVA_INT);
+        static final MethodHandle ADVISE =
+                function("posix_fadvise", false, JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_INT);
         static final MethodHandle CLOSE = function("close", false, JAVA_INT);
 
         /// @param isVariadic whether the function declares only two parameters
@@ -64,12 +69,32 @@ final class LinuxFile {
 
     /// Empty on another system, without native access, and after an error.
     static Optional<LinuxFile> openForWriting(Path path) {
+        return open(path, O_WRONLY);
+    }
+
+    /// Removes the synced pages of a range from the page cache, where that is possible.
+    static void uncache(Path path, long at, long length) {
+        open(path, O_RDONLY)
+                .ifPresent(file -> {
+                    var _ =
+                            call(() ->
+                                    (int)
+                                            Libc.ADVISE.invokeExact(
+                                                    file.descriptor,
+                                                    at,
+                                                    length,
+                                                    POSIX_FADV_DONTNEED));
+                    file.close();
+                });
+    }
+
+    private static Optional<LinuxFile> open(Path path, int mode) {
         if (!IS_SUPPORTED) {
             return Optional.empty();
         }
         try (var arena = Arena.ofConfined()) {
             var name = arena.allocateFrom(path.toAbsolutePath().toString());
-            var descriptor = call(() -> (int) Libc.OPEN.invokeExact(name, O_WRONLY | O_CLOEXEC));
+            var descriptor = call(() -> (int) Libc.OPEN.invokeExact(name, mode | O_CLOEXEC));
             return descriptor < 0 ? Optional.empty() : Optional.of(new LinuxFile(descriptor));
         }
     }

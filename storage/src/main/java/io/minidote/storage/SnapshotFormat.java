@@ -20,7 +20,7 @@ final class SnapshotFormat {
 
     private static final Bytes MAGIC = Bytes.of("MDOTSNAP");
     static final int HEADER = 24;
-    private static final int CHUNK_HEADER = 16;
+    static final int CHUNK_HEADER = 16;
     static final int FOOTER = 32;
 
     /// A chunk up to this length is joined with its header, which saves a write.
@@ -190,7 +190,9 @@ final class SnapshotFormat {
                     ByteBuffer.allocate(CHUNK_HEADER + behindHeader.length()).put(header.toArray());
             behindHeader.copyTo(whole);
             file.write(position, whole.flip());
-            position += CHUNK_HEADER + (long) length;
+            var end = position + CHUNK_HEADER + length;
+            PageCache.dropBehind(file, position, end);
+            position = end;
             payload += length;
             early = 0;
             crc = beginChecksum(++chunks);
@@ -279,6 +281,7 @@ final class SnapshotFormat {
             }
             var chunk = take(length, "a chunk");
             verify("chunk " + chunks, stored, checksum(chunks, ByteBuffer.wrap(chunk)), start);
+            PageCache.dropBehind(file, start, position);
             chunks++;
             payload += length;
             return Optional.of(Bytes.owning(chunk));
