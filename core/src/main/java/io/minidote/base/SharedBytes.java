@@ -22,20 +22,22 @@ public final class SharedBytes {
     /// The latest large collections whose elements are objects, the newest first.
     private final Deque<WeakReference<Weighed>> collections = new ArrayDeque<>();
 
-    /// The arrays that have come once, by their hashes.
-    private final Map<Integer, WeakReference<byte[]>> single = new HashMap<>(); // never iterated
+    /// The arrays that have come once, by their hashes. [Bytes#hashCode] is often equal for similar
+    /// texts.
+    private final Map<Long, WeakReference<byte[]>> single = new HashMap<>(); // never iterated
 
     /// Returns an earlier array with these bytes, if there is one.
     public Bytes share(Bytes bytes) {
         if (bytes.length() < SHORTEST) {
             return element(bytes);
         }
-        var known = single.remove(bytes.hashCode());
+        var hash = bytes.hash(0);
+        var known = single.remove(hash);
         var earlier = known == null ? null : known.get();
         if (earlier != null && Arrays.equals(earlier, bytes.array())) {
             return Bytes.owning(earlier);
         }
-        single.put(bytes.hashCode(), new WeakReference<>(bytes.array()));
+        single.put(hash, new WeakReference<>(bytes.array()));
         return bytes;
     }
 
