@@ -36,6 +36,16 @@ public final class Fingerprint {
         return this;
     }
 
+    /// Adds a piece without its length, so the division into pieces does not count.
+    public void addRaw(ByteBuffer piece) {
+        digest.update(piece);
+    }
+
+    /// All 256 bits, for a comparison of data that clients have chosen.
+    public Bytes finishWhole() {
+        return Bytes.owning(digest.digest());
+    }
+
     public Bytes finish() {
         return Bytes.copyOf(Base64.getUrlEncoder().encode(digest.digest()), 0, LENGTH);
     }

@@ -9,6 +9,7 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.base.SharedBytes;
+import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -60,6 +61,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The memory that the merge or reset of one large key needs.
 class KeyMergeTest {
@@ -363,6 +365,35 @@ class KeyMergeTest {
             assertThat(later.merge(saved, _ -> false).equals(both.state)).isTrue();
             assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(5 << 20);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void documentsAreComparedAndHashedWithoutACopyOfTheirText(boolean isStable) {
+        var element = "\"" + "v".repeat(5_000) + "\",";
+        var array = JsonText.of("[" + element.repeat(2_000) + "1]");
+        var common =
+                new Side<>(JsonDocument.TYPE, JsonDocument.EMPTY, VectorClock.EMPTY)
+                        .with("a", new JsonOperation.Assign(JsonPlace.ROOT, array));
+        var versions =
+                Stream.of("2", "3")
+                        .map(text ->
+                                new JsonOperation.Assign(
+                                        JsonPlace.ROOT.element(2_000), JsonText.of(text)))
+                        .map(edit -> common.with("a", edit))
+                        .map(side -> isStable ? side.state.stabilize(side.clock) : side.state)
+                        .toList();
+        var out = new CausalWriter();
+        out.drainInto(_ -> {});
+        assertThat(versions.getFirst().equals(versions.getLast())).isFalse(); // loads the classes
+        var threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+        var before = threads.getCurrentThreadAllocatedBytes();
+
+        var areEqual = versions.getFirst().equals(versions.getLast());
+        JsonDocument.TYPE.writeState(versions.getFirst(), out);
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(out.total());
+        assertThat(areEqual).isFalse();
     }
 
     /// A replaced document that was also edited loses element by element.

@@ -1,6 +1,7 @@
 package io.minidote.crdt.json;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -235,12 +236,16 @@ public final class Content implements Weighed {
             NodeCodec.writeValue(whole, PathStep.Root.STEP, out);
             notes.write(out);
         } else if (tree.isPackable()) {
-            compact(tree).write(out);
+            out.writeByte(PACKED);
+            NodeCodec.writeHead(tree.value(), PathStep.Root.STEP, out);
+            out.writeVarint(tree.valueLength());
+            tree.writeValue(out);
+            tree.children.packedNotes().write(out);
         } else if (tree.isEmpty()) {
             out.writeByte(NOTHING);
         } else {
             out.writeByte(TREE);
-            out.writeBytes(NodeCodec.write(tree));
+            NodeCodec.writeWithLength(tree, out);
         }
     }
 
@@ -277,10 +282,14 @@ public final class Content implements Weighed {
                 : of(NodeImage.read(PathStep.Root.STEP, 0, image));
     }
 
-    private Bytes bytes() {
+    /// Stands for its bytes, for which a full node may have no room.
+    private Bytes fingerprint() {
+        var fingerprint = new Fingerprint();
         var out = new CausalWriter();
+        out.drainInto(fingerprint::addRaw);
         write(out);
-        return out.toBytes();
+        out.drain();
+        return fingerprint.finishWhole();
     }
 
     @Override
@@ -304,12 +313,12 @@ public final class Content implements Weighed {
                 ? whole.equals(that.whole) && notes.equals(that.notes)
                 : awaitsStability().equals(that.awaitsStability())
                         && (SameLayout.of(node(), that.node())
-                                || bytes().compareTo(that.bytes()) == 0);
+                                || fingerprint().equals(that.fingerprint()));
     }
 
     @Override
     public int hashCode() {
-        return bytes().hashCode();
+        return fingerprint().hashCode();
     }
 
     @Override

@@ -28,9 +28,29 @@ final class NodeCodec {
     private static final int STABLE = 2;
     private static final int PART = 3;
 
+    /// The most bytes that are copied at a time.
+    private static final int PIECE = 64 << 10;
+
     private NodeCodec() {}
 
-    static Bytes write(JsonNode root) {
+    /// The first pass only counts, so the bytes are never in memory together.
+    static void writeWithLength(JsonNode root, CausalWriter outer) {
+        var counter = new CausalWriter();
+        counter.drainInto(_ -> {});
+        write(root, counter);
+        outer.writeVarint(counter.total());
+
+        var out = new CausalWriter();
+        out.drainInto(bytes -> {
+            while (bytes.hasRemaining()) {
+                outer.writeRaw(bytes, Math.min(PIECE, bytes.remaining()));
+            }
+        });
+        write(root, out);
+        out.drain();
+    }
+
+    private static Bytes write(JsonNode root) {
         var out = new CausalWriter();
         write(root, out);
         return out.toBytes();
@@ -47,10 +67,10 @@ final class NodeCodec {
         }
         writeEdits(node.edits.list(), out);
         out.writeVarint(node.edits.known());
-        var packable = new ArrayList<Slice>();
+        var packable = new ArrayList<Siblings>();
         for (var leaf : node.children.leaves()) {
             if (leaf.isPackable()) {
-                packable.add(leaf instanceof TextRun run ? run.slice() : ((JsonNode) leaf).slice());
+                packable.add(leaf);
             } else {
                 writePacked(packable, node, out);
                 writeChild((JsonNode) leaf, out);
@@ -67,16 +87,16 @@ final class NodeCodec {
         write(child, out);
     }
 
-    private static void writePacked(List<Slice> slices, JsonNode parent, CausalWriter out) {
-        if (!slices.isEmpty()) {
-            var all = Packer.join(slices);
+    private static void writePacked(List<Siblings> leaves, JsonNode parent, CausalWriter out) {
+        var all = LeafTree.of(leaves);
+        if (all != null) {
             out.writeByte(PACKED);
-            out.writeVarint(all.to() - all.from() + 2L);
+            out.writeVarint(all.length() + 1);
             out.writeByte(parent.value().text().at(0));
-            out.writeRaw(all.text(), all.from(), all.to());
+            all.writeChildren(out);
             out.writeByte(parent.value().text().at(1));
-            Notes.of(all.notes()).write(out);
-            slices.clear();
+            Notes.of(Children.notes(leaves)).write(out);
+            leaves.clear();
         }
     }
 

@@ -118,7 +118,7 @@ final class Packer {
     }
 
     /// @param slices at least one
-    static Slice join(List<Slice> slices) {
+    private static Slice join(List<Slice> slices) {
         if (slices.size() == 1) {
             return slices.getFirst();
         }
