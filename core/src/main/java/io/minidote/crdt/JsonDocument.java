@@ -68,7 +68,8 @@ public record JsonDocument(Content content, Shortening shortening)
     public JsonDocument apply(JsonEffect effect, Stamp stamp) {
         var next = shortening.apply(effect, stamp);
         return with(
-                next.map(content.apply(shortening.map(effect, stamp), stamp), shortening), next);
+                next.map(content.apply(shortening.map(effect, stamp), stamp), shortening, _ -> {}),
+                next);
     }
 
     private JsonDocument with(Content changed, Shortening next) {
@@ -91,12 +92,12 @@ public record JsonDocument(Content content, Shortening shortening)
                 && !other.content.isEmpty()) {
             return mine.covers(theirs) ? this : other;
         }
-        room.accept(weight() + other.weight());
         var next = shortening.merge(mine, other.shortening, theirs);
-        return with(
-                next.map(content, shortening)
-                        .merge(mine, next.map(other.content, other.shortening), theirs, room),
-                next);
+        return with(mapped(next, room).merge(mine, other.mapped(next, room), theirs, room), next);
+    }
+
+    private Content mapped(Shortening next, LongConsumer room) {
+        return next.map(content, shortening, room);
     }
 
     @Override
@@ -135,8 +136,7 @@ public record JsonDocument(Content content, Shortening shortening)
 
     /// A search for the updates of a replica that an earlier state showed, and this one hides.
     public Losses lossesSince(JsonDocument earlier, ReplicaId origin) {
-        return Losses.of(
-                origin, () -> shortening.map(earlier.content, earlier.shortening), content);
+        return Losses.of(origin, () -> earlier.mapped(shortening, _ -> {}), content);
     }
 
     @Override

@@ -319,6 +319,22 @@ class KeyMergeTest {
                 .isTrue();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {100, 2_000, 5_000, 1 << 20})
+    void theMergeOfADocumentAsksForRoomInSmallSteps(int length) {
+        var element = "\"" + "v".repeat(length) + "\",";
+        var array = JsonText.of("[" + element.repeat((4 << 20) / length) + "1]");
+        var empty = new Side<>(JsonDocument.TYPE, JsonDocument.EMPTY, VectorClock.EMPTY);
+        var common = empty.with("a", new JsonOperation.Assign(JsonPlace.ROOT, array));
+        var first = new JsonOperation.Remove(JsonPlace.ROOT.element(0));
+        var here = common.with("a", first);
+        var there = common.with("b", new JsonOperation.Remove(JsonPlace.ROOT.element(2)));
+        LongPredicate fits = bytes -> bytes < 2 << 20;
+
+        assertThat(here.merge(there, fits).equals(there.with("a", first).state)).isTrue();
+        assertThat(here.merge(empty, fits).equals(here.state)).isTrue();
+    }
+
     @Test
     void equalPendingEntriesNeedNoRoom() {
         var group = Bytes.of("group");

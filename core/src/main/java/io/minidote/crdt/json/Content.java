@@ -188,8 +188,8 @@ public final class Content implements Weighed {
                 new Merging(Seen.in(mine), Seen.in(theirs), room).merge(node(), other.node(), TOP));
     }
 
-    Content mapped(KeyMapping mapping) {
-        return of(mapping.map(node()));
+    Content mapped(KeyMapping mapping, LongConsumer room) {
+        return of(mapping.map(node(), room));
     }
 
     public boolean hasExactEdits() {

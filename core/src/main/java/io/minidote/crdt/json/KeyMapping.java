@@ -6,6 +6,7 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /// Maps the order keys of one array to others with the same order and the same dots.
 ///
@@ -68,12 +69,16 @@ public record KeyMapping(List<PathStep> path, OrderKey longKey) implements Weigh
         };
     }
 
-    JsonNode map(JsonNode root) {
+    /// @param room receives the bytes of the runs that are copied
+    JsonNode map(JsonNode root, LongConsumer room) {
         return root.update(
-                path, 0, Content.TOP, (array, _) -> array.isEmpty() ? array : mapElements(array));
+                path,
+                0,
+                Content.TOP,
+                (array, _) -> array.isEmpty() ? array : mapElements(array, room));
     }
 
-    private JsonNode mapElements(JsonNode array) {
+    private JsonNode mapElements(JsonNode array, LongConsumer room) {
         var children = array.children;
         var pieces = children.pieces();
         if (pieces != null && array.value().isArray()) {
@@ -82,8 +87,9 @@ public record KeyMapping(List<PathStep> path, OrderKey longKey) implements Weigh
             var last = LeafTree.last(pieces, leaf -> leaf.firstKey().upTo(0).compareTo(top) <= 0);
             var packer = children.begin(first);
             for (var at = first; at <= last; at++) {
-                mapAll(Children.nodes(LeafTree.leaf(pieces, at), array.value().dot()))
-                        .forEach(packer::add);
+                var leaf = LeafTree.leaf(pieces, at);
+                room.accept(leaf.copyBytes());
+                mapAll(Children.nodes(leaf, array.value().dot())).forEach(packer::add);
             }
             children = children.end(packer, first, last + 1, null);
         }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Merges two states. An entry that only one side has stays unless the other side has seen it.
 ///
-/// @param room receives the bytes of the children that don't stay packed
+/// @param room receives the bytes of the children that are copied or unpacked
 record Merging(Seen mine, Seen theirs, LongConsumer room) {
 
     /// The heap of an unpacked child, without its text.
@@ -19,8 +19,8 @@ record Merging(Seen mine, Seen theirs, LongConsumer room) {
     JsonNode merge(JsonNode here, JsonNode there, @Nullable Dot owner) {
         if (here.isEmpty() || there.isEmpty()) {
             return here.isEmpty()
-                    ? new Removal(mine).all(there, owner)
-                    : new Removal(theirs).all(here, owner);
+                    ? new Removal(mine, room).all(there, owner)
+                    : new Removal(theirs, room).all(here, owner);
         }
         var areWhole = haveWholeValues(here, there);
         var left = areWhole ? here.under(null) : attach(here);
@@ -67,10 +67,15 @@ record Merging(Seen mine, Seen theirs, LongConsumer room) {
     private JsonNode attach(JsonNode node) {
         for (var value : node.values) {
             if (value.parts() != null) {
-                room.accept(NODE_BYTES * (value.parts().count() + node.children.count()));
+                room.accept(unpackedBytes(value.parts()) + unpackedBytes(node.children));
             }
         }
         return node.attached();
+    }
+
+    private static long unpackedBytes(Children children) {
+        return NODE_BYTES * children.count()
+                + children.leaves().stream().mapToLong(Siblings::copyBytes).sum();
     }
 
     /// Passes the shown children of both sides in their order, and packs the results at once. All
@@ -134,12 +139,10 @@ record Merging(Seen mine, Seen theirs, LongConsumer room) {
             if (child.shown != null
                     && current.shown != null
                     && child.firstKey().equals(current.firstKey())) {
-                if (!child.isPackable()) {
-                    room.accept(NODE_BYTES);
-                }
+                room.accept(child.copyBytes() + (child.isPackable() ? 0 : NODE_BYTES));
                 packer.add(child);
             } else if (!child.isEmpty()) {
-                room.accept(NODE_BYTES);
+                room.accept(NODE_BYTES + Math.min(child.weight(), Siblings.SMALL));
                 (child.shown == null ? hidden : moved).add(child);
             }
         }

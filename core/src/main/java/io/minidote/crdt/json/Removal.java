@@ -5,11 +5,18 @@ import io.minidote.base.FewElements;
 import io.minidote.clock.Dot;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// Drops the entries that an effect has seen. It leaves no tombstone, and reads no text of a run
 /// that it drops or keeps as a whole.
-record Removal(Seen seen) {
+///
+/// @param room receives the bytes of the runs that are copied
+record Removal(Seen seen, LongConsumer room) {
+
+    Removal(Seen seen) {
+        this(seen, _ -> {});
+    }
 
     /// The elements of an array from one key to another, both included.
     ///
@@ -106,6 +113,7 @@ record Removal(Seen seen) {
                 return false;
             }
         }
+        room.accept(leaf.copyBytes());
         var isChanged = false;
         for (var child : Children.nodes(leaf, owner)) {
             var isMeant = range == null || range.has(child.step);

@@ -11,6 +11,7 @@ import io.minidote.crdt.dots.Stamp;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The agreement of the replicas on one [KeyMapping] at a time in a document.
@@ -105,10 +106,10 @@ public record Shortening(List<Proposal> proposals, @Nullable Adoption adoption) 
     }
 
     /// The content of an earlier state in the keys of this one.
-    public Content map(Content content, Shortening earlier) {
+    public Content map(Content content, Shortening earlier, LongConsumer room) {
         return adoption == null || adoption.isOf(earlier.adoption)
                 ? content
-                : content.mapped(adoption.mapping);
+                : content.mapped(adoption.mapping, room);
     }
 
     public Shortening apply(JsonEffect effect, Stamp stamp) {

@@ -51,6 +51,11 @@ sealed interface Siblings extends LeafTree<Siblings>, Weighed
         return length() + NOTE_COST * noteBytes();
     }
 
+    /// An estimate of the heap for a changed copy of a leaf. A long text is shared.
+    default long copyBytes() {
+        return Math.min(cost(), SMALL);
+    }
+
     @Override
     default Siblings firstLeaf() {
         return this;
