@@ -20,8 +20,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -282,6 +284,36 @@ class MemoryBudgetTest {
         } finally {
             peer.kill();
         }
+    }
+
+    /// The copy takes minutes. The donor must neither wait for it, nor keep the new values for it.
+    @Test
+    void aFullDonorTakesOverwritesBesideASlowJoin() throws Exception {
+        kill();
+        node = start(place("n1"), "--peer-max-rate", "4Mbit/s");
+        node.awaitServing(PATIENCE);
+        var incompressible = new byte[3 << 18];
+        new Random(1).nextBytes(incompressible);
+        var value = Base64.getEncoder().encodeToString(incompressible);
+        try (var client = node.connect(PATIENCE)) {
+            var keys = 0;
+            while (!client.call("SET", "k" + keys, value).failsWith("OOM")) {
+                assertThat(++keys).isLessThan(200);
+            }
+            client.call("DEL", "k0").orFail();
+            var peer = start(place("n2"), "--join", "127.0.0.1:" + node.place().peerPort());
+            try {
+                await().atMost(PATIENCE)
+                        .until(() -> peer.probe("GET", "k1").toString().contains("%"));
+                for (var key = 1; key < keys; key++) {
+                    client.call("SET", "k" + key, value).orFail();
+                }
+                assertThat(peer.probe("GET", "k1")).matches(it -> it.failsWith("LOADING"));
+            } finally {
+                peer.kill();
+            }
+        }
+        assertWithinBudget();
     }
 
     private Jedis connect() {

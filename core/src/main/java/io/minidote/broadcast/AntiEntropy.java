@@ -77,6 +77,7 @@ public final class AntiEntropy {
     private final LinkedHashMap<Long, OwnFrame> tail = new LinkedHashMap<>();
 
     private long tailBytes;
+    private boolean savesMemory;
 
     /// The last event of this replica that may be sent.
     private long persisted;
@@ -217,7 +218,20 @@ public final class AntiEntropy {
         }
         tail.put(own.whole().first().counter(), own);
         tailBytes += own.weight();
-        while (tailBytes > limits.tailBytes()) {
+        trimTail(limits.tailBytes());
+    }
+
+    /// While this is on, only one message of transactions stays in memory after a push.
+    public void saveMemory(boolean isOn) {
+        savesMemory = isOn;
+    }
+
+    public long tailBytes() {
+        return tailBytes;
+    }
+
+    private void trimTail(long bytes) {
+        while (tailBytes > bytes) {
             dropFirst();
         }
     }
@@ -261,6 +275,9 @@ public final class AntiEntropy {
     /// Sends to each peer as many transactions as its window allows.
     public void pump() {
         peers.values().forEach(this::pump);
+        if (savesMemory) {
+            trimTail(limits.messageBytes());
+        }
     }
 
     /// Handles the reported clock of a peer.

@@ -24,6 +24,7 @@ public final class MemoryBudget {
     public enum Holder {
         SCRIPTS,
         FOLLOWERS,
+        TAIL,
         SEARCH_RESULTS,
         SEARCH_GRAPHS
     }

@@ -345,6 +345,7 @@ public final class Replica {
             case Input.Unwatch(var watch) -> context.watches.remove(watch);
             case Input.Notify(var wanted) -> context.keyChangeFeed.want(wanted);
             case Input.Pace(var pause) -> pushPause.setLength(pause);
+            case Input.ShortOfMemory(var isShort) -> context.antiEntropy().saveMemory(isShort);
             case Input.Acknowledge request -> acknowledgements.add(request);
             case Input.RequireCopies(var rule) -> context.copies.configure(rule);
             case Input.Inspect(var id) -> context.reply(id, new Response.Inspected(status()));
@@ -426,6 +427,11 @@ public final class Replica {
                 && strongHandler.isIdle()
                 && failover.isIdle()
                 && !peerReports.hasNews();
+    }
+
+    /// The bytes of own transactions that are kept in memory for peers.
+    public long tailBytes() {
+        return context.antiEntropy().tailBytes();
     }
 
     /// Whether a client waits for reports of peers.

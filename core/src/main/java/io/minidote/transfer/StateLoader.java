@@ -30,7 +30,7 @@ public final class StateLoader {
     private final MemoryLimit memory;
     private final Layout layout;
     private final Supplier<View> published;
-    private SavedCodec.@Nullable Reader reader;
+    private volatile SavedCodec.@Nullable Reader reader;
     private Optional<SavedState> header = Optional.empty();
     private int chunks;
 
@@ -60,6 +60,11 @@ public final class StateLoader {
         if (reader != null && chunks > 0 && !layout.fits().test((long) COPIES * chunkBytes)) {
             reader = null;
         }
+        return reader != null;
+    }
+
+    /// Whether it keeps the decoded chunks. For any thread.
+    public boolean holdsData() {
         return reader != null;
     }
 

@@ -501,4 +501,27 @@ class AntiEntropyTest {
                 .extracting(peer -> peer.replica().incarnation())
                 .containsExactly(99L);
     }
+
+    @Test
+    void withoutMemoryALaggingPeerIsServedFromTheLog() {
+        acknowledge(PEER, clock(0, 0));
+        own(1, 5);
+        own(6, 9);
+        assertThat(antiEntropy.tailBytes()).isGreaterThan(7_000);
+
+        antiEntropy.saveMemory(true);
+        antiEntropy.pump();
+        assertThat(antiEntropy.tailBytes()).isLessThanOrEqualTo(LIMITS.messageBytes());
+        acknowledge(PEER, clock(5, 0));
+        assertThat(fetches).extracting(AntiEntropy.Fetch::from).containsExactly(6L);
+    }
+
+    @Test
+    void withoutMemoryACurrentPeerNeedsNoReadOfTheLog() {
+        antiEntropy.saveMemory(true);
+        acknowledge(PEER, clock(0, 0));
+        own(1, 4);
+        assertThat(out).containsExactly("peer: self 1..2", "peer: self 3..4");
+        assertThat(fetches).isEmpty();
+    }
 }

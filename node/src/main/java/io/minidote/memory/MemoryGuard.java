@@ -302,7 +302,7 @@ public final class MemoryGuard {
         return isScarce;
     }
 
-    /// Whether tables should return their free memory, before updates have to wait for it.
+    /// Whether tables and the tail should return memory, before updates have to wait for it.
     public boolean needsRoom() {
         return needsRoom;
     }

@@ -142,6 +142,7 @@ public final class Loop implements Runnable {
         } catch (Throwable broken) { // whatever it is, nobody must wait for an answer for ever
             node.fail(broken);
         } finally {
+            turns.memory.close();
             turnLock.unlock();
         }
     }

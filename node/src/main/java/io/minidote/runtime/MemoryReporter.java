@@ -1,6 +1,9 @@
 package io.minidote.runtime;
 
+import io.minidote.budget.Account;
+import io.minidote.budget.MemoryBudget;
 import io.minidote.memory.MemoryGuard;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Status;
 
 /// Reports the tables to the guard of the memory after a turn, and runs the [TableCompactor].
@@ -10,6 +13,8 @@ final class MemoryReporter {
 
     private final Lifecycle node;
     private final TableCompactor compactor = new TableCompactor();
+    private final Account tail =
+            ProcessMemory.BUDGET.open(MemoryBudget.Holder.TAIL, Long.MAX_VALUE);
     private long reportedAt = System.nanoTime();
     private boolean hasReader;
 
@@ -22,7 +27,15 @@ final class MemoryReporter {
         // New transactions may follow each other for ever, and removals must get their turn.
         hasReader =
                 status.openTransactions() > 0 && !node.options.memory().isOverdue(System.nanoTime())
-                        || status.states().isActive();
+                        || holdsData(status.states());
+    }
+
+    /// The end of a transfer that only waits, or only copies a file, would free nothing.
+    private boolean holdsData(Status.States states) {
+        return (states.isActive() && node.transfers.holdsData())
+                || states.fetching()
+                        .filter(it -> it.stage() == Status.Transfer.Stage.MERGING)
+                        .isPresent();
     }
 
     void afterTurn(long now) {
@@ -30,6 +43,7 @@ final class MemoryReporter {
             return;
         }
         reportedAt = now;
+        tail.add(node.incarnation().replica().tailBytes() - tail.held());
         var guard = node.options.memory();
         var objects = node.gateway.view().objects();
         var tables = objects.tables();
@@ -55,5 +69,10 @@ final class MemoryReporter {
     /// Whether the next turn may wait.
     boolean mayRest() {
         return !compactor.hasWork() && !node.options.memory().isScarce();
+    }
+
+    /// Follows the last turn.
+    void close() {
+        tail.clear();
     }
 }

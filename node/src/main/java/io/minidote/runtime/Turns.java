@@ -85,6 +85,8 @@ final class Turns {
     /// Whether the replica has been told that this node is expelled.
     private boolean toldExpelled;
 
+    private boolean toldShort;
+
     Turns(Lifecycle node, Pacing pacing, Runnable onSetAside) {
         this.node = node;
         this.pacing = pacing;
@@ -113,6 +115,7 @@ final class Turns {
     private void begin(List<Input> more) throws IOException {
         node.archive.begin(node.incarnation(), node.writer.appendedBytes());
         toldPause = 0;
+        toldShort = false;
         toldConnecting = List.of();
 
         var inputs = new ArrayList<Input>();
@@ -176,6 +179,10 @@ final class Turns {
         if (pacing.pauseNanos() != toldPause) {
             toldPause = pacing.pauseNanos();
             inputs.add(new Input.Pace(Duration.ofNanos(toldPause)));
+        }
+        if (node.options.memory().needsRoom() != toldShort) {
+            toldShort = !toldShort;
+            inputs.add(new Input.ShortOfMemory(toldShort));
         }
         if (node.link.isPresent() && !node.incarnation().replica().serves()) {
             inputs.add(new Input.NameInUse(node.link.get().isNameInUse()));

@@ -71,6 +71,11 @@ final class OutgoingState {
         onProgress.run();
     }
 
+    /// The donor's view is needed only until then.
+    boolean isComplete() {
+        return isComplete;
+    }
+
     void request(Action.ReadState read) {
         wanted = read;
     }

@@ -58,8 +58,8 @@ public final class StateFiles {
     /// The attempt of the latest [Action.OpenState].
     private long attempt;
 
-    // Both are guarded by this.
-    private @Nullable Receiving receiving;
+    // Changes of both are guarded by this.
+    private volatile @Nullable Receiving receiving;
     private boolean isClosed;
 
     /// @param pieceBytes the same at all nodes: [StateChunk#USUAL_BYTES]
@@ -78,6 +78,13 @@ public final class StateFiles {
     /// Number of states that are being sent.
     public int sending() {
         return outgoing.size();
+    }
+
+    /// Whether a transfer holds data in memory: the view for a file, or the decoded part of one.
+    public boolean holdsData() {
+        var current = receiving;
+        return (current != null && current.loader.holdsData())
+                || !outgoing.values().stream().allMatch(OutgoingState::isComplete);
     }
 
     public void perform(Action.OfTransfer action) {

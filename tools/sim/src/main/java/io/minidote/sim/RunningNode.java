@@ -143,6 +143,9 @@ final class RunningNode {
             run.tally.add(Count.PUSHES_PACED);
             inbox.add(new Input.Pace(Duration.ofMillis(chance.between(1, 20))));
         }
+        if (run.has(Feature.MEMORY_LIMIT_FOR_PEERS)) {
+            inbox.add(new Input.ShortOfMemory(true));
+        }
     }
 
     /// The nodes alternate between two sites. Each start draws a rule.

@@ -177,6 +177,30 @@ class StateFilesTest {
     }
 
     @Test
+    void theDonorHoldsDataOnlyUntilItsFileIsWritten() {
+        donor.slow.add(StateFiles.Lane.WRITE);
+        donor.files.perform(new Action.WriteState(TRANSFER, STATE));
+        assertThat(donor.files.holdsData()).isTrue();
+
+        donor.late.remove().run();
+        assertThat(donor.files.sending()).isOne();
+        assertThat(donor.files.holdsData()).isFalse();
+    }
+
+    @Test
+    void theReceiverHoldsDataOnlyWhileItDecodes() {
+        var all = pieces();
+        assertThat(receiver.files.holdsData()).isFalse();
+
+        receiver.open(false);
+        receiver.store(all.subList(0, 30));
+        assertThat(receiver.files.holdsData()).isTrue();
+
+        receiver.store(all.subList(30, all.size()));
+        assertThat(receiver.files.holdsData()).isFalse();
+    }
+
+    @Test
     void theDonorReportsADamagedChunk() {
         var _ = pieces();
         donor.disk.flip(donor.disk.sizes().firstKey(), 500_000, 3);
