@@ -32,7 +32,7 @@ public final class StateLoader {
     private final Supplier<View> published;
     private volatile SavedCodec.@Nullable Reader reader;
     private Optional<SavedState> header = Optional.empty();
-    private int chunks;
+    private volatile int chunks;
 
     /// @param published the newest view. Its objects are used in place of equal decoded ones
     public StateLoader(Action.OpenState open, Supplier<View> published) {
@@ -65,7 +65,14 @@ public final class StateLoader {
 
     /// Whether it keeps the decoded chunks. For any thread.
     public boolean holdsData() {
-        return reader != null;
+        return reader != null && chunks > 0;
+    }
+
+    /// Drops the decoded part, as a lack of room does.
+    public void dropData() {
+        if (holdsData()) {
+            reader = null;
+        }
     }
 
     /// Decodes the next chunk.

@@ -278,7 +278,11 @@ public final class MemoryGuard {
 
     /// Whether they have waited for longer than [#PATIENCE].
     public boolean isOverdue(long now) {
-        return isPaused && now - pausedAt > PATIENCE.toNanos();
+        return hasPausedFor(PATIENCE, now);
+    }
+
+    public boolean hasPausedFor(Duration time, long now) {
+        return isPaused && now - pausedAt > time.toNanos();
     }
 
     /// Whether the updates of peers are dropped. Their origins send them again.

@@ -5,11 +5,15 @@ import io.minidote.budget.MemoryBudget;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Status;
+import java.time.Duration;
 
 /// Reports the tables to the guard of the memory after a turn, and runs the [TableCompactor].
 final class MemoryReporter {
 
     private static final long EVERY_NANOS = 2_000_000;
+
+    /// Updates wait this long for the memory of a half received state. Its donor may be gone.
+    private static final Duration WAIT_FOR_DONOR = Duration.ofSeconds(5);
 
     private final Lifecycle node;
     private final TableCompactor compactor = new TableCompactor();
@@ -23,6 +27,10 @@ final class MemoryReporter {
     }
 
     void inspected(Status status) {
+        if (status.states().fetching().isPresent()
+                && node.options.memory().hasPausedFor(WAIT_FOR_DONOR, System.nanoTime())) {
+            node.transfers.dropDecoded();
+        }
 
         // New transactions may follow each other for ever, and removals must get their turn.
         hasReader =

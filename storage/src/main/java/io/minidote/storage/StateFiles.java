@@ -87,6 +87,14 @@ public final class StateFiles {
                 || !outgoing.values().stream().allMatch(OutgoingState::isComplete);
     }
 
+    /// Frees the decoded part of the arriving state. Its file remains, for a merge in place.
+    public void dropDecoded() {
+        var current = receiving;
+        if (current != null && current.loader.holdsData()) {
+            host.run(Lane.LOAD, current.loader::dropData);
+        }
+    }
+
     public void perform(Action.OfTransfer action) {
         switch (action) {
             case Action.WriteState(var transfer, var saved) -> write(transfer, saved);

@@ -35,6 +35,8 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The files of a state transfer, with crashes, damage and full disks.
 class StateFilesTest {
@@ -198,6 +200,22 @@ class StateFilesTest {
 
         receiver.store(all.subList(30, all.size()));
         assertThat(receiver.files.holdsData()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30})
+    void aTransferEndsAfterItsDecodedPartWasDropped(int received) {
+        var all = pieces();
+        receiver.open(false);
+        receiver.store(all.subList(0, received));
+
+        receiver.files.dropDecoded();
+        assertThat(receiver.files.holdsData()).isFalse();
+
+        receiver.store(all.subList(received, all.size()));
+        var loaded = last(receiver.told, Input.StateLoaded.class);
+        assertThat(loaded.isWhole()).isEqualTo(received == 0);
+        assertThat(loaded.state().view().clock()).isEqualTo(STATE.view().clock());
     }
 
     @Test
