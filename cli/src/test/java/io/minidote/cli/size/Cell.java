@@ -231,7 +231,8 @@ record Cell(Operation operation, Victim victim) {
 
     /// Changes a key of each shape, and then lets the log of these changes go.
     private static void diverge(FullNode full, SmallNode at, int number) throws Exception {
-        FullNode.assign(at, "room", "");
+        var value = full.shorterValue();
+        FullNode.assign(at, "room", value);
         for (var first : full.firsts) {
             var change =
                     first.shape().type().hasJsonValues()
@@ -242,12 +243,11 @@ record Cell(Operation operation, Victim victim) {
                 at.call(command.toArray(String[]::new));
             }
         }
-        var value = "c".repeat(200_000);
         for (var i = 0; i < full.size.missedBytes / value.length(); i++) {
             FullNode.assign(at, "room", value);
         }
         for (var i = 0; i < 2; i++) { // the log is pruned up to the snapshot before the last
-            FullNode.assign(at, "room", "");
+            FullNode.assign(at, "room", value);
             at.call("SAVE");
         }
     }

@@ -40,6 +40,7 @@ final class FullNode {
     private final Thread client = Thread.ofPlatform().daemon().unstarted(this::useNode);
     private Map<String, Long> values;
     private int names;
+    private int roomBytes = 210_000;
 
     private List<String> digest;
 
@@ -124,6 +125,13 @@ final class FullNode {
     /// Writes a string in database 1, which no checksum covers.
     static void assign(SmallNode at, String key, String value) throws IOException {
         at.call("MINIDOTE.UPDATE", "1", "string", key, "assign", value);
+    }
+
+    /// The next value of the key `room`. Each one frees some memory, because a process that is full
+    /// after a start allows no growth beyond the data of that moment.
+    String shorterValue() {
+        roomBytes -= 10_000;
+        return "c".repeat(roomBytes);
     }
 
     private void useNode() {
