@@ -38,6 +38,10 @@ final class MergeHandler {
     /// The intervals without memory for frames after which a state is fetched.
     private static final int STUCK_AFTER = 3;
 
+    /// The same for a full process. Its pauses for collections take seconds, and the dropped frames
+    /// must be sent again afterwards.
+    private static final int FULL_AND_STUCK_AFTER = 10;
+
     /// A merge in place that has lacked memory.
     ///
     /// @param weight the largest weight of the data since then
@@ -120,9 +124,10 @@ final class MergeHandler {
                         .max(Comparator.comparingLong(peer -> peer.clock().total()));
         var before = foreign;
         foreign = delivered.total() - delivered.get(context.self);
+        var patience = intervals(remoteApplier.lacksMemory() ? STUCK_AFTER : FULL_AND_STUCK_AFTER);
         if (donor.isEmpty() || foreign != before) {
             stuckSince = context.steadyTime;
-        } else if (context.steadyTime.isAfter(stuckSince.plus(intervals(STUCK_AFTER)))) {
+        } else if (context.steadyTime.isAfter(stuckSince.plus(patience))) {
             context.stateFetcher.begin(donor.get().replica());
         }
     }

@@ -89,6 +89,27 @@ class InPlaceMergeTest extends TransferScenario {
     }
 
     @Test
+    void aFullProcessFetchesAStateOnlyAfterALongLossOfUpdates() {
+        begin(_ -> true);
+        b.settings.eviction().setRoom(100_000);
+        b.wanted.clear();
+        write(a, 0, 10);
+        cluster.fate = InPlaceMergeTest::withoutUpdates;
+
+        healFor(7);
+        assertThat(b.wanted).noneMatch(Action.OpenState.class::isInstance);
+        pass(8);
+        assertBothHave(10);
+    }
+
+    private static List<Cluster.Message> withoutUpdates(Cluster.Message message) {
+        return message.content() instanceof PeerMessage.Updates
+                        || message.content() instanceof PeerMessage.Brief
+                ? List.of()
+                : List.of(message);
+    }
+
+    @Test
     void aStateWithAllOwnUpdatesIsLoaded() {
         begin(_ -> false);
         write(a, 0, 90);
@@ -109,12 +130,7 @@ class InPlaceMergeTest extends TransferScenario {
         if (!hasLog) {
             a.prune();
         }
-        cluster.fate =
-                message ->
-                        message.content() instanceof PeerMessage.Updates
-                                        || message.content() instanceof PeerMessage.Brief
-                                ? List.of()
-                                : List.of(message);
+        cluster.fate = InPlaceMergeTest::withoutUpdates;
         healFor(10);
         assertThat(a.replays).containsExactly(hasLog);
         assertThat(a.view.objects().count(BUCKET).keys()).isEqualTo(60);
@@ -164,12 +180,7 @@ class InPlaceMergeTest extends TransferScenario {
         write(a, 0, 30);
         write(b, 30, 31);
         a.prune();
-        cluster.fate =
-                message ->
-                        message.content() instanceof PeerMessage.Updates
-                                        || message.content() instanceof PeerMessage.Brief
-                                ? List.of()
-                                : List.of(message);
+        cluster.fate = InPlaceMergeTest::withoutUpdates;
         healFor(0);
         for (var i = 0; i < 100 && !b.replica.status().progress().contains("in place"); i++) {
             cluster.pass(100);
