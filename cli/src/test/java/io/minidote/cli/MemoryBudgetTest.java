@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
@@ -292,14 +293,9 @@ class MemoryBudgetTest {
         kill();
         node = start(place("n1"), "--peer-max-rate", "4Mbit/s");
         node.awaitServing(PATIENCE);
-        var incompressible = new byte[3 << 18];
-        new Random(1).nextBytes(incompressible);
-        var value = Base64.getEncoder().encodeToString(incompressible);
+        var value = incompressible();
         try (var client = node.connect(PATIENCE)) {
-            var keys = 0;
-            while (!client.call("SET", "k" + keys, value).failsWith("OOM")) {
-                assertThat(++keys).isLessThan(200);
-            }
+            var keys = fill(client, value);
             client.call("DEL", "k0").orFail();
             var peer = start(place("n2"), "--join", "127.0.0.1:" + node.place().peerPort());
             try {
@@ -314,6 +310,68 @@ class MemoryBudgetTest {
             }
         }
         assertWithinBudget();
+    }
+
+    @Test
+    void aHalfReceivedStateGivesWayToTheDataOfClients() throws Exception {
+        var peer =
+                start(
+                        place("n2"),
+                        "--join",
+                        "127.0.0.1:" + node.place().peerPort(),
+                        "--peer-max-rate",
+                        "120Mbit/s");
+        var value = incompressible();
+        try {
+            peer.awaitServing(PATIENCE);
+            kill();
+            try (var client = peer.connect(PATIENCE)) {
+                for (var i = 1; i <= 270; i++) {
+                    client.call("SET", "theirs" + i % 90, value).orFail();
+                    if (i > 267) { // the log is pruned up to the snapshot before the last
+                        client.call("SAVE").orFail();
+                    }
+                }
+            }
+            node = start(node.place());
+            var states = node.place().data().resolve("snapshots").toFile();
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            Arrays.stream(states.listFiles())
+                                    .anyMatch(file -> file.length() > 50 << 20));
+            Operator.signal("STOP", peer);
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            node.probe("MINIDOTE.ADMIN", "status")
+                                    .toString()
+                                    .contains("interrupted"));
+            node.awaitServing(PATIENCE);
+            try (var client = node.connect(PATIENCE)) {
+                assertThat(fill(client, value)).isGreaterThan(85);
+            }
+        } finally {
+            peer.kill();
+        }
+        assertWithinBudget();
+    }
+
+    /// A value of 1 MiB.
+    private static String incompressible() {
+        var bytes = new byte[3 << 18];
+        new Random(1).nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    /// Returns the number of keys that the node has taken.
+    private static int fill(RespConnection client, String value) throws IOException {
+        for (var keys = 0; keys < 200; keys++) {
+            var reply = client.call("SET", "k" + keys, value);
+            if (reply.failsWith("OOM")) {
+                return keys;
+            }
+            reply.orFail();
+        }
+        throw new AssertionError("the node does not get full");
     }
 
     private Jedis connect() {

@@ -13,7 +13,7 @@ final class MemoryReporter {
     private static final long EVERY_NANOS = 2_000_000;
 
     /// Updates wait this long for the memory of a half received state. Its donor may be gone.
-    private static final Duration WAIT_FOR_DONOR = Duration.ofSeconds(5);
+    private static final Duration WAIT_FOR_DONOR = Duration.ofSeconds(2);
 
     private final Lifecycle node;
     private final TableCompactor compactor = new TableCompactor();
@@ -40,7 +40,7 @@ final class MemoryReporter {
 
     /// The end of a transfer that only waits, or only copies a file, would free nothing.
     private boolean holdsData(Status.States states) {
-        return (states.isActive() && node.transfers.holdsData())
+        return node.transfers.holdsData()
                 || states.fetching()
                         .filter(it -> it.stage() == Status.Transfer.Stage.MERGING)
                         .isPresent();
