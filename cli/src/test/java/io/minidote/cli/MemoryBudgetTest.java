@@ -355,6 +355,22 @@ class MemoryBudgetTest {
         assertWithinBudget();
     }
 
+    /// Each string takes two regions of the heap.
+    @Test
+    void documentsOfLongStringsAreRefusedBeforeTheHeapIsFull() throws Exception {
+        var document =
+                Collections.nCopies(29, '"' + incompressible() + '"').toString().replace(" ", "");
+        try (var client = node.connect(PATIENCE)) {
+            var replies = new ArrayList<Reply>();
+            for (var i = 0; i < 5; i++) {
+                replies.add(client.call("JSON.SET", "k" + i, "$", document));
+            }
+            assertThat(replies.getLast()).isInstanceOf(Reply.Failure.class);
+            assertThat(client.call("JSON.ARRLEN", "k1").orFail().number()).isEqualTo(29);
+        }
+        assertWithinBudget();
+    }
+
     /// A value of 1 MiB.
     private static String incompressible() {
         var bytes = new byte[3 << 18];

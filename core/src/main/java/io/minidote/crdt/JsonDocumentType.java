@@ -18,6 +18,7 @@ import io.minidote.json.JsonValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// The operations and the codec of a [JsonDocument].
 final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, JsonEffect> {
@@ -28,7 +29,7 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
                 JsonDocument.LEVEL,
                 JsonDocument.EMPTY,
                 new Pieces<>(
-                        JsonPieces::write,
+                        (document, sink) -> JsonPieces.write(document.root(), sink),
                         (verb, words, _) -> List.of(JsonPieces.read(verb, words))),
                 new Extent<>(_ -> 0, JsonDocument::weight, document -> 3 * document.weight()),
                 "a JSON document where concurrent changes of different parts all stay");
@@ -123,7 +124,7 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
 
     /// The [Pieces] of a [JsonDocument]. A piece has a JSON text, and then the steps to its place:
     /// an index, or a name behind a dot.
-    private static final class JsonPieces {
+    static final class JsonPieces {
 
         /// A document is divided from this multiple of a sink's limit on. A whole one is restored
         /// faster, and at once.
@@ -141,10 +142,10 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
 
         private JsonPieces() {}
 
-        static void write(JsonDocument document, Pieces.Sink sink) {
-            var root = document.root();
+        /// @param root null if there is no document
+        static void write(@Nullable JsonValue root, Pieces.Sink sink) {
             if (root == null || root.length() / WHOLE <= sink.limit()) {
-                sink.add(Verb.ASSIGN, List.of(document.value()));
+                sink.add(Verb.ASSIGN, List.of(root == null ? Bytes.EMPTY : root.text()));
             } else {
                 assign(root, List.of(), sink);
             }

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.base.Weighed;
 import io.minidote.crdt.dots.Sums;
+import io.minidote.json.TextValue;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -202,6 +203,11 @@ public record Pieces<S, O>(BiConsumer<S, Sink> writer, Reader<O> reader) {
             left = left.subtract(next);
         }
         return summands;
+    }
+
+    /// Writes the pieces of a document that exists only as compact text.
+    public static void writeJson(Bytes text, Sink sink) {
+        JsonDocumentType.JsonPieces.write(new TextValue(text), sink);
     }
 
     static long number(Bytes word) {

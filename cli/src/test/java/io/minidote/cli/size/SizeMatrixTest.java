@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
 import java.nio.file.Files;
@@ -105,6 +106,15 @@ class SizeMatrixTest {
         run(
                 new Shape(ScoredSet.TYPE, Shape.Keys.HUGE, Shape.LARGEST, false),
                 List.of(new Cell(Cell.Operation.RESHARDING, Cell.Victim.NONE)),
+                SmallNode.Size.FULL);
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = CELLS, matches = ".+")
+    void documentsOfLongStringsAreImported() throws Exception {
+        run(
+                new Shape(JsonDocument.TYPE, Shape.Keys.HUGE, Shape.WASTEFUL, true),
+                List.of(new Cell(Cell.Operation.EXPORT, Cell.Victim.NONE)),
                 SmallNode.Size.FULL);
     }
 

@@ -1,7 +1,9 @@
 package io.minidote.doors.heap;
 
+import io.minidote.base.Bytes;
 import io.minidote.budget.Claim;
 import io.minidote.budget.MemoryBudget;
+import java.util.List;
 
 /// Asks the [MemoryBudget] before a large step of a request. Each method throws [HeapFull] if there
 /// is no room. Small steps always have room, and cost one comparison.
@@ -19,6 +21,11 @@ public final class FreeHeap {
 
     /// A growing collection is checked at each multiple of this size.
     private static final int STRIDE = 1 << 14;
+
+    /// `G1HeapRegionSize` in jvm.options.
+    private static final int REGION = 1 << 20;
+
+    private static final int ARRAY_HEADER = 16;
 
     private FreeHeap() {}
 
@@ -50,6 +57,29 @@ public final class FreeHeap {
     /// For elements that are about to be added or removed, in an operation and its new object.
     public static void toWrite(long elements) {
         toList(elements + elements / 2);
+    }
+
+    /// For JSON texts that are about to be stored. The document and the log each get a copy.
+    public static void toStoreJson(List<Bytes> texts) {
+        var bytes = 0L;
+        for (var text : texts) {
+            bytes += text.length() + (text.length() > REGION / 2 ? unusedInRegions(text) : 0);
+        }
+        require(2 * bytes);
+    }
+
+    /// A document keeps each long string in an array, which fills whole regions of the heap.
+    private static long unusedInRegions(Bytes json) {
+        var unused = 0L;
+        var start = -1;
+        for (var i = 0; i < json.length(); i += json.at(i) == '\\' ? 2 : 1) {
+            if (json.at(i) == '"') {
+                var bytes = start < 0 ? 0 : i - start + ARRAY_HEADER;
+                unused += bytes > REGION / 2 ? Math.floorMod(-bytes, REGION) : 0;
+                start = start < 0 ? i : -1;
+            }
+        }
+        return unused;
     }
 
     /// For a collection whose final size is unknown, after each new element.

@@ -2,6 +2,7 @@ package io.minidote.migration.importing;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Pieces;
+import io.minidote.doors.redis.rdb.DocumentDivider;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RdbValue;
 import io.minidote.migration.importing.Load.Existing;
@@ -187,6 +188,9 @@ final class Loader extends Destination {
                             before,
                             all ? 0 : item.database(),
                             all ? Long.MAX_VALUE : item.database() + 1));
+        } else if (capacity.takesDividedDocuments()) {
+            DocumentDivider.divide(
+                    item, capacity.sizes(), part -> addTogether(List.of(part), before, before));
         } else {
             addTogether(List.of(item), before, before);
         }

@@ -13,18 +13,24 @@ import java.util.List;
 /// @param transaction maximum bytes of the data in one request
 /// @param isUpgraded whether every member accepts all types and winning deletions
 /// @param mayEverything whether the user has every right
-public record Capacity(int word, long transaction, boolean isUpgraded, boolean mayEverything) {
+/// @param takesDividedDocuments false for a node of an earlier release
+public record Capacity(
+        int word,
+        long transaction,
+        boolean isUpgraded,
+        boolean mayEverything,
+        boolean takesDividedDocuments) {
 
     /// The request for them.
     public static final List<String> REQUEST = List.of("MINIDOTE.EXPORT", "LIMITS");
 
     /// The default settings.
     public static final Capacity USUAL =
-            new Capacity(Limits.DEFAULT.bulk(), Limits.DEFAULT.query(), true, true);
+            new Capacity(Limits.DEFAULT.bulk(), Limits.DEFAULT.query(), true, true, true);
 
     /// For a node of an earlier release, or a user that may only restore. Data is sent as it is.
     public static final Capacity UNKNOWN =
-            new Capacity(Integer.MAX_VALUE, Long.MAX_VALUE, false, false);
+            new Capacity(Integer.MAX_VALUE, Long.MAX_VALUE, false, false, false);
 
     /// Reads the reply to [#REQUEST].
     public static Capacity of(Reply reply) {
@@ -36,7 +42,8 @@ public record Capacity(int word, long transaction, boolean isUpgraded, boolean m
                 (int) Math.min(numbers[0], numbers[1]),
                 numbers[1],
                 numbers[2] == 1,
-                numbers[3] == 1);
+                numbers[3] == 1,
+                numbers.length > 4 && numbers[4] > RdbValue.Kind.ELEMENTS.ordinal());
     }
 
     /// The limits that both nodes keep.
@@ -45,7 +52,8 @@ public record Capacity(int word, long transaction, boolean isUpgraded, boolean m
                 Math.min(word, other.word),
                 Math.min(transaction, other.transaction),
                 isUpgraded && other.isUpgraded,
-                mayEverything && other.mayEverything);
+                mayEverything && other.mayEverything,
+                takesDividedDocuments && other.takesDividedDocuments);
     }
 
     /// The weight of a usual transaction. The node passes over its keys several times, so they must

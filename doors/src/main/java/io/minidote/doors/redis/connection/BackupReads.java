@@ -21,6 +21,7 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.data.Payload;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.rdb.RdbValue;
 import io.minidote.doors.users.Users;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.View;
@@ -142,7 +143,8 @@ public final class BackupReads {
                 Answer.number(argument),
                 Answer.number(Math.min(request, transaction) - HEADER_BYTES),
                 Answer.number(view.isUpgraded() ? 1 : 0),
-                Answer.number(client.login().mayEverything(view) ? 1 : 0));
+                Answer.number(client.login().mayEverything(view) ? 1 : 0),
+                Answer.number(RdbValue.Kind.ALL.size()));
     }
 
     /// @param view the exported moment

@@ -204,7 +204,7 @@ public final class ControlCommands {
                             + " data, for MINIDOTE.IMPORT; nothing at the end. After BEGIN PARTS a large"
                             + " key has several entries. After BEGIN KEYS the data only lists the rights of a counter_b."
                             + " LIMITS answers the largest argument and part of an import, whether all members are"
-                            + " upgraded, and whether the user has every right."
+                            + " upgraded, whether the user has every right, and the number of kinds of items that MINIDOTE.INGEST takes."
                             + " PATTERNS answers the bucket and text of each pattern of strong keys."
                             + " PROGRESS estimates the memory of the exported data and of all data, in bytes.",
                     (connection, request) -> connection.exports().answer(request),

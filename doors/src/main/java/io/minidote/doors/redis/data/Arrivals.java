@@ -29,6 +29,9 @@ public final class Arrivals {
             return Errors.NO_STREAMS_YET;
         }
         FreeHeap.toWrite(piece.words().size());
+        if (piece.type().hasJsonValues()) {
+            FreeHeap.toStoreJson(piece.words());
+        }
         var cleared = continues ? Answer.OK : KeySpace.clear(writing, bucket, key);
         var target = new Pieces.Target(writing.level(), writing.expiredUpTo());
         return cleared instanceof Answer.Failure

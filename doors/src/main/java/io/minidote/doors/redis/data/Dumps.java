@@ -158,6 +158,8 @@ public final class Dumps {
         if (!Payload.isWhole(request.word(3))) {
             return NOT_WHOLE;
         }
+        // A copy without the seal, a text, and long strings that take twice their size.
+        FreeHeap.require(4L * request.word(3).length());
         return switch (Payload.read(request.word(3))) {
             case Decoded.Malformed<List<Payload.Item<?, ?, ?>>> _ -> BAD_DATA;
             case Decoded.Value<List<Payload.Item<?, ?, ?>>>(var items) ->

@@ -86,6 +86,8 @@ public final class ValueDigest {
                 case GROUP -> ofGroup("group", next(words, 3).subList(0, 2));
                 case PENDING -> ofGroup("pending", next(words, 5).subList(0, 3));
                 case DOCUMENT -> document(words.next());
+                case ELEMENTS ->
+                        throw new IllegalArgumentException("a payload has whole documents");
                 case CONSUMER, SKIPPED -> words.next();
             }
         }

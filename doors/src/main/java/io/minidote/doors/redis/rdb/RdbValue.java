@@ -49,7 +49,9 @@ public final class RdbValue {
         CONSUMER(EntryStream.TYPE, Verb.CONSUMERS),
         PENDING(EntryStream.TYPE, Verb.PENDING),
         SKIPPED(StringValue.TYPE, Verb.SKIPPED),
-        DOCUMENT(JsonDocument.TYPE, Verb.ASSIGN);
+        DOCUMENT(JsonDocument.TYPE, Verb.ASSIGN),
+        /// Further elements of an array, from an importer that has divided a document.
+        ELEMENTS(JsonDocument.TYPE, Verb.APPEND);
 
         public static final List<Kind> ALL = List.of(values());
 

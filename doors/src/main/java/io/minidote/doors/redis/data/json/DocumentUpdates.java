@@ -15,6 +15,7 @@ import io.minidote.crdt.json.path.JsonPath;
 import io.minidote.crdt.json.path.JsonValues;
 import io.minidote.crdt.json.path.OpenDocument;
 import io.minidote.crdt.json.path.Trial;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -200,7 +201,7 @@ final class DocumentUpdates {
             }
             when = request.isKeyword(i, "NX") ? When.ABSENT : When.PRESENT;
         }
-        var value = JsonValues.parse(request.word(3));
+        var value = toStore(request.word(3));
         return editor(writing, request, path(request, 2)).set(value, when) ? Answer.OK : Answer.NIL;
     }
 
@@ -210,6 +211,7 @@ final class DocumentUpdates {
             return Errors.wrongArity("json.mset");
         }
         var paths = new ArrayList<JsonPath>();
+        FreeHeap.toStoreJson(request.from(3));
         var values = new ArrayList<JsonText>();
         var budget = JsonRequests.budget();
         for (var i = 1; i < request.size(); i += 3) {
@@ -237,7 +239,7 @@ final class DocumentUpdates {
             JsonRequests.refuseMissingOption(request, 4);
             return Errors.SYNTAX;
         }
-        var patch = JsonValues.parse(request.word(3));
+        var patch = toStore(request.word(3));
         return editor(writing, request, path(request, 2)).merge(patch) ? Answer.OK : Answer.NIL;
     }
 
@@ -304,7 +306,7 @@ final class DocumentUpdates {
     private static Answer appendText(Writing writing, Request request) {
         var hasPath = request.size() > 3;
         var path = hasPath ? path(request, 2) : JsonPath.LEGACY_ROOT;
-        var string = JsonValues.parse(request.word(hasPath ? 3 : 2));
+        var string = toStore(request.word(hasPath ? 3 : 2));
         return string.value().kind() == Kind.STRING
                 ? lengths(path, editor(writing, request, path).appendText(string), "not a string")
                 : JsonRequests.expected("string");
@@ -323,6 +325,7 @@ final class DocumentUpdates {
     }
 
     private static List<JsonText> values(Request request, int from) {
+        FreeHeap.toStoreJson(request.from(from));
         return request.from(from).stream().map(JsonValues::parse).toList();
     }
 
@@ -367,5 +370,10 @@ final class DocumentUpdates {
             }
         }
         return JsonRequests.noPathOr(otherwise);
+    }
+
+    private static JsonText toStore(Bytes text) {
+        FreeHeap.toStoreJson(List.of(text));
+        return JsonValues.parse(text);
     }
 }
