@@ -11,6 +11,7 @@ import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,8 +109,8 @@ class InstallingPageTest {
         install(blocks.getFirst());
         for (var name : NAMES) {
             eventually(() -> {
-                var first = contents(name + "/s1");
-                var both = new TreeMap<>(contents(name + "/s2"));
+                var first = contentsOfShard(name + "/s1");
+                var both = new TreeMap<>(contentsOfShard(name + "/s2"));
                 assertThat(both)
                         .isNotEmpty()
                         .doesNotContainKeys(first.keySet().toArray(String[]::new));
@@ -129,7 +130,7 @@ class InstallingPageTest {
         assertThat(run("ssh 10.0.0.1 a/service start"))
                 .containsOnlyOnce("runs already")
                 .containsOnlyOnce("Redis at");
-        eventually(() -> assertThat(contents("a/s2")).containsKey("0/greeting"));
+        eventually(() -> assertThat(contentsOfShard("a/s2")).containsKey("0/greeting"));
     }
 
     private void changePassword(List<String> nodes, String replies) throws Exception {
@@ -305,6 +306,24 @@ class InstallingPageTest {
             var reply = connection.call("AUTH", password);
             return reply.failsWith("WRONGPASS") ? "WRONGPASS" : reply.text();
         }
+    }
+
+    /// Shards have `connect.hand-back`: a node closes its connections once for each member that
+    /// became ready after it.
+    private Map<String, Object> contentsOfShard(String node) throws IOException {
+        for (var other = 1; other < NAMES.size(); other++) {
+            try {
+                return contents(node);
+            } catch (EOFException closed) {
+                var log =
+                        "machines/10.0.0.%d/%s/minidote.log"
+                                .formatted(NAMES.indexOf(node.substring(0, 1)) + 1, node);
+                if (!Files.readString(folder.resolve(log)).contains("(connect.hand-back)")) {
+                    throw closed;
+                }
+            }
+        }
+        return contents(node);
     }
 
     private Map<String, Object> contents(String node) throws IOException {
