@@ -25,6 +25,7 @@ public final class MemoryBudget {
         SCRIPTS,
         FOLLOWERS,
         TAIL,
+        INCOMING,
         SEARCH_RESULTS,
         SEARCH_GRAPHS
     }

@@ -23,7 +23,7 @@ import java.util.function.BiPredicate;
 /// sent again like any lost message.
 final class BriefFrames {
 
-    private record Held(ReplicaId from, Frame frame) {}
+    private record Held(ReplicaId from, Frame frame, boolean isWhole) {}
 
     private enum Outcome {
         /// It was restored and handed on.
@@ -58,6 +58,10 @@ final class BriefFrames {
         this.receive = receive;
     }
 
+    long heldBytes() {
+        return heldBytes;
+    }
+
     long malformed() {
         return malformed;
     }
@@ -75,7 +79,7 @@ final class BriefFrames {
     boolean receive(ReplicaId from, List<Frame> frames) {
         fresh = false;
         for (var frame : frames) {
-            var one = new Held(from, frame);
+            var one = new Held(from, frame, false);
             var outcome = held.containsKey(frame.first().replica()) ? Outcome.WAITS : expand(one);
             if (outcome == Outcome.WAITS) {
                 hold(one);
@@ -84,9 +88,23 @@ final class BriefFrames {
         return fresh;
     }
 
+    /// Lets a whole frame wait, if earlier frames of its origin do. An origin sends both forms.
+    ///
+    /// @return false if the frame need not wait here
+    boolean holdBehind(ReplicaId from, Frame whole) {
+        var first = whole.first();
+        var isBehind =
+                held.containsKey(first.replica())
+                        && first.counter() > context.broadcast.tail(first.replica()).counter() + 1;
+        if (isBehind) {
+            hold(new Held(from, whole, true));
+        }
+        return isBehind;
+    }
+
     private void hold(Held one) {
         var bytes = one.frame().weight();
-        if (heldBytes + bytes > context.settings.limits().waitingBytes() / 4) {
+        if (heldBytes + bytes > context.waitingLimit() / 4) {
             return;
         }
         heldBytes += bytes;
@@ -120,6 +138,10 @@ final class BriefFrames {
         var tail = context.broadcast.tail(frame.first().replica());
         if (frame.last() <= tail.counter() || frame.first().counter() > tail.counter() + 1) {
             return Outcome.USELESS;
+        }
+        if (one.isWhole()) {
+            fresh |= receive.test(one.from(), frame);
+            return Outcome.DONE;
         }
         return switch (BriefCodec.expand(frame, tail, context.broadcast::past)) {
             case Decoded.Malformed<Expansion> why -> {

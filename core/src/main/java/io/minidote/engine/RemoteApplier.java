@@ -57,6 +57,10 @@ final class RemoteApplier {
         briefs = new BriefFrames(context, (from, frame) -> receive(from, Arrival.unread(frame)));
     }
 
+    long briefBytes() {
+        return briefs.heldBytes();
+    }
+
     long dropped() {
         return dropped;
     }
@@ -77,14 +81,19 @@ final class RemoteApplier {
     void updates(ReplicaId from, PeerMessage.Updates updates) {
         var fresh = false;
         var arrivals = context.broadcast.read(updates.frames());
+        var isHeld = false;
         var fetched = 0;
         for (var i = 0; i < arrivals.size(); i++) {
             if (i == fetched) {
                 fetched = fetch(arrivals, i);
             }
-            fresh |= receive(from, arrivals.get(i));
+            if (briefs.holdBehind(from, arrivals.get(i).frame())) {
+                isHeld = true;
+            } else {
+                fresh |= receive(from, arrivals.get(i));
+            }
         }
-        if (!fresh && from.equals(updates.origin())) {
+        if (!fresh && !isHeld && from.equals(updates.origin())) {
             context.transit.arrivedInVain(from.name());
         }
         reportReceived(from, updates.origin(), updates.end(), fresh);
@@ -164,7 +173,7 @@ final class RemoteApplier {
     private long mayWait() {
         var room = context.outbox.room();
         var besides = 2 * Outbox.FRAME_OVERHEAD + context.settings.limits().transactionBytes();
-        return Math.min(room / 2, room - besides);
+        return Math.min(context.waitingLimit(), Math.min(room / 2, room - besides));
     }
 
     /// Whether there is memory for updates of other replicas. Logs a message when that changes.

@@ -199,6 +199,11 @@ public final class Replica {
         return context.broadcast.waitingBytes();
     }
 
+    /// The memory of all frames of peers that wait for earlier ones, brief frames included.
+    public long incomingBytes() {
+        return waitingBytes() + remoteApplier.briefBytes();
+    }
+
     /// How far the cluster's time is ahead of the machine's clock; negative if it is behind.
     public Duration correction() {
         return context.machineClocks.correction();
@@ -345,7 +350,7 @@ public final class Replica {
             case Input.Unwatch(var watch) -> context.watches.remove(watch);
             case Input.Notify(var wanted) -> context.keyChangeFeed.want(wanted);
             case Input.Pace(var pause) -> pushPause.setLength(pause);
-            case Input.ShortOfMemory(var isShort) -> context.antiEntropy().saveMemory(isShort);
+            case Input.ShortOfMemory(var isShort) -> context.saveMemory(isShort);
             case Input.Acknowledge request -> acknowledgements.add(request);
             case Input.RequireCopies(var rule) -> context.copies.configure(rule);
             case Input.Inspect(var id) -> context.reply(id, new Response.Inspected(status()));

@@ -107,7 +107,8 @@ public sealed interface Input {
     /// Sets the pause between two pushes of own transactions to the peers. It begins with zero.
     record Pace(Duration pause) implements Input {}
 
-    /// Whether the process is short of memory. Lagging peers are then served from the log.
+    /// Whether the process is short of memory. Lagging peers are then served from the log, and
+    /// fewer frames of peers wait for earlier ones.
     record ShortOfMemory(boolean isShort) implements Input {}
 
     /// An input about clients that change nodes.

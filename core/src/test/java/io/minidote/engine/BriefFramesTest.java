@@ -9,8 +9,13 @@ import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BriefFramesTest {
 
@@ -110,5 +115,50 @@ class BriefFramesTest {
         cluster.cut.clear();
         cluster.settle();
         assertConverged(cluster);
+    }
+
+    /// An update without new dependencies is sent whole, also behind a brief frame that waits. No
+    /// time passes here, so a dropped frame would stay missing.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5})
+    void unequalDelaysLoseNoFrame(int seed) {
+        var cluster = busy();
+        var random = new SplittableRandom(seed);
+        var delayed = new HashMap<String, List<Cluster.Message>>();
+        for (var isLast : List.of(false, true)) {
+            cluster.fate =
+                    message -> {
+                        var link = message.from() + message.to();
+                        delayed.computeIfAbsent(link, _ -> new ArrayList<>()).add(message);
+                        return isLast || random.nextInt(3) == 0 ? delayed.remove(link) : List.of();
+                    };
+            for (var i = 0; i < (isLast ? NAMES.size() : 100); i++) {
+                add(cluster, NAMES.get(isLast ? i : random.nextInt(NAMES.size())), "number " + i);
+                cluster.deliverAll();
+            }
+        }
+        assertConverged(cluster);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, false", "3, true", "6, false", "6, true"})
+    void fewerFramesWaitWhileMemoryIsShort(int members, boolean isShort) {
+        var cluster = members == 3 ? Cluster.running("a", "b", "f") : busy();
+        var f = cluster.machine("f");
+        f.step(new Input.ShortOfMemory(isShort));
+        cluster.cut.add("bf");
+        add(cluster, "b", "of b");
+        cluster.deliverAll();
+        for (var i = 0; i < 10; i++) {
+            add(cluster, "a", Integer.toString(i).repeat(1_000_000));
+            cluster.deliverAll();
+        }
+        assertThat(f.replica.incomingBytes() <= cluster.limits.transactionBytes())
+                .isEqualTo(isShort);
+
+        cluster.cut.clear();
+        cluster.settle();
+        assertConverged(cluster);
+        assertThat(f.replica.incomingBytes()).isZero();
     }
 }

@@ -306,7 +306,7 @@ public final class MemoryGuard {
         return isScarce;
     }
 
-    /// Whether tables and the tail should return memory, before updates have to wait for it.
+    /// Whether tables and buffers should return memory, before updates have to wait for it.
     public boolean needsRoom() {
         return needsRoom;
     }

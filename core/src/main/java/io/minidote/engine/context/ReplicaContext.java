@@ -102,6 +102,8 @@ public final class ReplicaContext {
     /// Whether requests wait until the view has what the members showed after a start or a freeze.
     public boolean isCatchingUp;
 
+    private boolean savesMemory;
+
     public Optional<Leave> leave = Optional.empty();
 
     /// Whether the working state differs from what was last handed out for publishing.
@@ -570,5 +572,18 @@ public final class ReplicaContext {
         public boolean isDiskFull() {
             return !fits(0);
         }
+    }
+
+    /// Shrinks the buffers for peers while the process is short of memory.
+    public void saveMemory(boolean isOn) {
+        savesMemory = isOn;
+        antiEntropy().saveMemory(isOn);
+    }
+
+    /// `limit.waiting`, or its least value while the process is short of memory.
+    public long waitingLimit() {
+        return savesMemory
+                ? settings.limits().transactionBytes()
+                : settings.limits().waitingBytes();
     }
 }
