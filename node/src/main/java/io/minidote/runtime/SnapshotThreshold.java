@@ -31,6 +31,10 @@ final class SnapshotThreshold {
     private static final int REST_TO_DURATION = 2;
     private static final Duration LEAST_REST = Duration.ofSeconds(10);
 
+    /// The same under a steady load. Even a small snapshot slows updates down, and needs a marking
+    /// of the heap.
+    private static final Duration LEAST_BUSY_REST = Duration.ofSeconds(30);
+
     /// The rate of changes is measured over this time.
     private static final Duration PERIOD = Duration.ofSeconds(2);
 
@@ -62,7 +66,7 @@ final class SnapshotThreshold {
     void wrote(Instant began, Instant ended, Duration work) {
         var rests =
                 List.of(
-                        LEAST_REST,
+                        LEAST_BUSY_REST,
                         Durations.times(work, REST_TO_WORK),
                         Durations.times(Duration.between(began, ended), REST_TO_DURATION));
         var length = Collections.max(rests);

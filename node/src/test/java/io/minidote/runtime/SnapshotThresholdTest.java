@@ -23,7 +23,7 @@ class SnapshotThresholdTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 0, 10", "2, 2, 40", "1, 30, 90"})
+    @CsvSource({"0, 0, 30", "2, 2, 40", "1, 30, 90"})
     void changesWaitForTheRestAfterASnapshot(int work, int ended, int next) {
         var threshold = new SnapshotThreshold(256, true, Instant.EPOCH);
         threshold.wrote(Instant.EPOCH, Instant.ofEpochSecond(ended), Duration.ofSeconds(work));
