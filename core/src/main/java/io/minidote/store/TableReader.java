@@ -9,6 +9,7 @@ import io.minidote.clock.ReplicaNumbers;
 import java.lang.invoke.VarHandle;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /// Reads the records of a [Table] as of a version, on any thread and without a lock.
@@ -153,15 +154,12 @@ final class TableReader<V extends Weighed> {
         if (mark > highestMark) {
             return;
         }
-        places.walk(
-                0,
-                place -> {
-                    var record = asOf(place, version);
-                    if (record != 0 && records.mark(record) == mark) {
-                        action.accept(place, records.end(record));
-                    }
-                    return true;
-                });
+        walkAhead(place -> {
+            var record = asOf(place, version);
+            if (record != 0 && records.mark(record) == mark) {
+                action.accept(place, records.end(record));
+            }
+        });
     }
 
     void show(int record, Boxes.Version boxes, BiConsumer<? super Bytes, ? super V> action) {
@@ -239,6 +237,16 @@ final class TableReader<V extends Weighed> {
 
     /// See [KeyMap#send].
     void send(long version, Boxes.Version boxes, KeyMap.Sink<V> sink) {
+        walkAhead(place -> {
+            var record = asOf(place, version);
+            if (count(record, boxes) > 0) {
+                send(record, boxes, sink);
+            }
+        });
+    }
+
+    /// Visits all places, and loads their records some steps ahead.
+    private void walkAhead(IntConsumer action) {
         places.walk(
                 0,
                 new Places.Visitor() {
@@ -253,10 +261,7 @@ final class TableReader<V extends Weighed> {
 
                     @Override
                     public boolean visit(int place) {
-                        var record = asOf(place, version);
-                        if (count(record, boxes) > 0) {
-                            send(record, boxes, sink);
-                        }
+                        action.accept(place);
                         return true;
                     }
                 });

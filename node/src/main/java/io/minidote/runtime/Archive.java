@@ -54,7 +54,7 @@ public final class Archive {
     /// Time until the next attempt after a snapshot for which there was no room.
     private static final Duration RETRY_SNAPSHOT = Duration.ofSeconds(5);
 
-    /// After a merge of this size, the memory of the earlier data is worth a garbage collection.
+    /// After a merge, earlier data of this size is worth a garbage collection.
     private static final long WORTH_COLLECTING = 16 << 20;
 
     /// The room for clocks and members in the snapshot of a merge.
@@ -390,6 +390,7 @@ public final class Archive {
     /// @return whether there was room; if not, the log and the snapshots are as they were
     boolean adopt(Incarnation incarnation, SavedState saved, long appended) throws IOException {
         stopSaving();
+        var earlierBytes = newestBytes + appended - bytesAtSnapshot;
         incarnation.log().sync();
         try {
             if (!incarnation.log().prepareSpare()) {
@@ -410,7 +411,7 @@ public final class Archive {
         later(incarnation, () -> incarnation.snapshots().deleteBefore(saved.appends()));
         bytesAtSnapshot = appended;
         changesAtSnapshot = incarnation.replica().changedElements();
-        if (newestBytes >= WORTH_COLLECTING) {
+        if (earlierBytes >= WORTH_COLLECTING) {
             OldVersions.collectSoon();
         }
         LOG.info("put the state of another node on disk, merged with what was here");

@@ -7,6 +7,7 @@ import io.minidote.store.Chunks;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
+import java.util.List;
 
 /// Chunks outside the heap until the JVM refuses one, and in the heap from then on. Before each
 /// refusal the JVM collects garbage and waits for half a second, so it is not asked again.
@@ -33,11 +34,13 @@ final class OutsideChunks implements Chunks {
             }
         }
 
+        private static final List<BufferPoolMXBean> DIRECT =
+                ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                        .filter(pool -> pool.getName().equals("direct"))
+                        .toList();
+
         static long used() {
-            return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
-                    .filter(pool -> pool.getName().equals("direct"))
-                    .mapToLong(BufferPoolMXBean::getTotalCapacity)
-                    .sum();
+            return DIRECT.stream().mapToLong(BufferPoolMXBean::getTotalCapacity).sum();
         }
     }
 

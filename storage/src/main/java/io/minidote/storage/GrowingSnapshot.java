@@ -61,6 +61,9 @@ final class GrowingSnapshot implements DiskFile {
     public void write(long at, ByteBuffer from) throws IOException {
         written = Math.max(written, at + from.remaining());
         file.write(at, from);
+        if (at > frontier) {
+            return; // the header of a chunk is written last
+        }
         var next = SnapshotFormat.extentAt(file, frontier, written);
         if (next.isPresent()) {
             add(next.get());

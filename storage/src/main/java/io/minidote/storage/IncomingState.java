@@ -169,7 +169,7 @@ final class IncomingState {
             throw new IOException("the donor sends a chunk of more than 2 GiB");
         }
         if (piece.end() == StateChunk.End.NOTHING) {
-            writer.writePiece(piece.bytes().asBuffer());
+            writer.writePiece(piece.bytes());
             begun += piece.bytes().length();
         } else {
             writer.write(piece.bytes());

@@ -137,19 +137,24 @@ final class SnapshotFormat {
         @Override
         public void early(ByteBuffer piece) {
             try {
-                writePiece(piece);
+                crc.update(piece.duplicate());
+                put(piece);
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
             }
         }
 
-        void writePiece(ByteBuffer piece) throws IOException {
+        void writePiece(Bytes piece) throws IOException {
+            piece.addTo(crc); // the JDK would copy a read-only buffer for its checksum
+            put(piece.asBuffer());
+        }
+
+        private void put(ByteBuffer piece) throws IOException {
             if (early == 0) {
                 file.write(position, ByteBuffer.allocate(CHUNK_HEADER));
             }
             var at = position + CHUNK_HEADER + early;
             early = Math.addExact(early, piece.remaining());
-            crc.update(piece.duplicate());
             file.write(at, piece.slice());
         }
 
@@ -179,7 +184,7 @@ final class SnapshotFormat {
             if (isCopied) {
                 chunk.addTo(crc);
             } else {
-                writePiece(chunk.asBuffer());
+                writePiece(chunk);
             }
             var header = new ByteWriter(CHUNK_HEADER);
             header.writeInt(CHUNK);
