@@ -12,8 +12,7 @@ import java.util.List;
 /// together, and messages of peers join the next turn of clients.
 ///
 /// A steady stream of updates from distant peers shares turns, too: each waits for an eighth of the
-/// round trip, or for the next client. A steady stream to distant peers shares messages, with
-/// pauses of half that time. Otherwise nothing waits.
+/// round trip, or for the next client. Otherwise nothing waits.
 ///
 /// Times are those of [System#nanoTime].
 final class Pacing {
@@ -52,9 +51,6 @@ final class Pacing {
 
     /// Whether such a wait would have collected several transactions in the latest period.
     private boolean isSteady;
-
-    /// The same for the turns of clients, unless a client has waited for peers lately.
-    private boolean sharesMessages;
 
     private long decidedAt;
     private long nanosInTurns;
@@ -98,13 +94,12 @@ final class Pacing {
 
     /// The pause between two pushes of own transactions to the peers.
     long pauseNanos() {
-        return Math.max(pauseNanos, sharesMessages ? shareNanos / 2 : 0);
+        return pauseNanos;
     }
 
     /// A client waits for messages, so the next ones must not wait for clients.
     void hurry(long now) {
         urgentUntil = now + LONGEST_PAUSE_NANOS;
-        sharesMessages = false;
     }
 
     /// Counts a turn.
@@ -157,7 +152,6 @@ final class Pacing {
                         ? Math.min(TURNS_TOGETHER * period / turnsOfClients, LONGEST_PAUSE_NANOS)
                         : 0;
 
-        sharesMessages = turnsOfClients * shareNanos >= 3 * period && decidedAt - urgentUntil >= 0;
         isSteady = transactionsOfPeers * shareNanos >= 2 * period;
         decidedAt = now;
         nanosInTurns = 0;

@@ -15,8 +15,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class PacingTest {
     private static final long MILLI = 1_000_000;
@@ -128,19 +126,5 @@ class PacingTest {
         pacing.hurry(now + 200 * MILLI);
         turns(MILLI, 0, 0, UPDATES);
         assertThat(isUrgent(UPDATES, 100, 0)).isTrue();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"80, 2, 5", "400, 2, 5", "32, 1, 2", "19, 1, 0", "80, 5, 0"})
-    void steadyUpdatesForDistantPeersShareMessagesUntilOneIsAwaited(
-            int roundTrip, int every, int pause) {
-        pacing.noteDistance(Duration.ofMillis(roundTrip));
-        turns(every * MILLI, 0, 1, UPDATES);
-        assertThat(pacing.pauseNanos()).isEqualTo(pause * MILLI);
-
-        pacing.hurry(now + 200 * MILLI);
-        assertNothingWaits();
-        turns(every * MILLI, 0, 1, UPDATES);
-        assertNothingWaits();
     }
 }
