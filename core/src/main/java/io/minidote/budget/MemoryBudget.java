@@ -25,7 +25,7 @@ public final class MemoryBudget {
         SCRIPTS,
         FOLLOWERS,
         TAIL,
-        INCOMING,
+        WAITING,
         SEARCH_RESULTS,
         SEARCH_GRAPHS
     }

@@ -82,7 +82,7 @@ final class BriefFrames {
             var one = new Held(from, frame, false);
             var outcome = held.containsKey(frame.first().replica()) ? Outcome.WAITS : expand(one);
             if (outcome == Outcome.WAITS) {
-                hold(one);
+                var _ = hold(one);
             }
         }
         return fresh;
@@ -90,25 +90,24 @@ final class BriefFrames {
 
     /// Lets a whole frame wait, if earlier frames of its origin do. An origin sends both forms.
     ///
-    /// @return false if the frame need not wait here
+    /// @return whether the frame waits here
     boolean holdBehind(ReplicaId from, Frame whole) {
         var first = whole.first();
         var isBehind =
                 held.containsKey(first.replica())
                         && first.counter() > context.broadcast.tail(first.replica()).counter() + 1;
-        if (isBehind) {
-            hold(new Held(from, whole, true));
-        }
-        return isBehind;
+        return isBehind && hold(new Held(from, whole, true));
     }
 
-    private void hold(Held one) {
+    /// @return whether there was room
+    private boolean hold(Held one) {
         var bytes = one.frame().weight();
-        if (heldBytes + bytes > context.waitingLimit() / 4) {
-            return;
+        if (heldBytes + bytes > context.settings.limits().waitingBytes() / 4) {
+            return false;
         }
         heldBytes += bytes;
         held.computeIfAbsent(one.frame().first().replica(), _ -> new ArrayDeque<>()).add(one);
+        return true;
     }
 
     /// Tries the waiting frames again, after others were taken in.

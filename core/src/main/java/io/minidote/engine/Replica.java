@@ -200,7 +200,7 @@ public final class Replica {
     }
 
     /// The memory of all frames of peers that wait for earlier ones, brief frames included.
-    public long incomingBytes() {
+    public long waitingMemory() {
         return waitingBytes() + remoteApplier.briefBytes();
     }
 

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class BriefFramesTest {
@@ -141,24 +140,23 @@ class BriefFramesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3, false", "3, true", "6, false", "6, true"})
-    void fewerFramesWaitWhileMemoryIsShort(int members, boolean isShort) {
-        var cluster = members == 3 ? Cluster.running("a", "b", "f") : busy();
+    @ValueSource(booleans = {false, true})
+    void fewerFramesWaitWhileMemoryIsShort(boolean isShort) {
+        var cluster = Cluster.running("a", "b", "c", "f");
         var f = cluster.machine("f");
         f.step(new Input.ShortOfMemory(isShort));
         cluster.cut.add("bf");
         add(cluster, "b", "of b");
         cluster.deliverAll();
-        for (var i = 0; i < 10; i++) {
-            add(cluster, "a", Integer.toString(i).repeat(1_000_000));
+        for (var i = 0; i < 28; i++) {
+            add(cluster, i % 2 == 0 ? "a" : "c", "x".repeat(1_000_000));
             cluster.deliverAll();
         }
-        assertThat(f.replica.incomingBytes() <= cluster.limits.transactionBytes())
-                .isEqualTo(isShort);
+        assertThat(f.replica.waitingMemory() / 1_000_000).isEqualTo(isShort ? 25 : 28);
 
         cluster.cut.clear();
         cluster.settle();
         assertConverged(cluster);
-        assertThat(f.replica.incomingBytes()).isZero();
+        assertThat(f.replica.waitingMemory()).isZero();
     }
 }

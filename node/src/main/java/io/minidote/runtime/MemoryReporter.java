@@ -19,8 +19,8 @@ final class MemoryReporter {
     private final TableCompactor compactor = new TableCompactor();
     private final Account tail =
             ProcessMemory.BUDGET.open(MemoryBudget.Holder.TAIL, Long.MAX_VALUE);
-    private final Account incoming =
-            ProcessMemory.BUDGET.open(MemoryBudget.Holder.INCOMING, Long.MAX_VALUE);
+    private final Account waiting =
+            ProcessMemory.BUDGET.open(MemoryBudget.Holder.WAITING, Long.MAX_VALUE);
     private long reportedAt = System.nanoTime();
     private boolean hasReader;
 
@@ -54,7 +54,7 @@ final class MemoryReporter {
         }
         reportedAt = now;
         tail.add(node.incarnation().replica().tailBytes() - tail.held());
-        incoming.add(node.incarnation().replica().incomingBytes() - incoming.held());
+        waiting.add(node.incarnation().replica().waitingMemory() - waiting.held());
         var guard = node.options.memory();
         var objects = node.gateway.view().objects();
         var tables = objects.tables();
@@ -85,6 +85,6 @@ final class MemoryReporter {
     /// Follows the last turn.
     void close() {
         tail.clear();
-        incoming.clear();
+        waiting.clear();
     }
 }

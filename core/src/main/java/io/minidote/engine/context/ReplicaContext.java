@@ -580,10 +580,12 @@ public final class ReplicaContext {
         antiEntropy().saveMemory(isOn);
     }
 
-    /// `limit.waiting`, or its least value while the process is short of memory.
+    /// `limit.waiting`. While the process is short of memory, it is at most the bytes that one peer
+    /// has in flight.
     public long waitingLimit() {
+        var limits = settings.limits();
         return savesMemory
-                ? settings.limits().transactionBytes()
-                : settings.limits().waitingBytes();
+                ? Math.min(limits.waitingBytes(), limits.windowBytes() + limits.transactionBytes())
+                : limits.waitingBytes();
     }
 }
