@@ -143,6 +143,11 @@ public final class DiskWatch {
         }
 
         @Override
+        public void hurry() {
+            file.hurry();
+        }
+
+        @Override
         public void uncache(long at, long length) {
             file.uncache(at, length);
         }

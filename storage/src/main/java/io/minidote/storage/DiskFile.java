@@ -27,4 +27,7 @@ public interface DiskFile extends Closeable {
 
     /// Tells the system that some bytes won't be read soon. The content does not change.
     default void uncache(long at, long length) {}
+
+    /// A peer waits for this new file, so it is synced less often while it is written.
+    default void hurry() {}
 }

@@ -24,6 +24,7 @@ final class GrowingSnapshot implements DiskFile {
         this.file = file;
         this.path = path;
         this.onChunk = onChunk;
+        file.hurry();
     }
 
     synchronized int chunks() {

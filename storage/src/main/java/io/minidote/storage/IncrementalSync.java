@@ -13,6 +13,9 @@ final class IncrementalSync implements DiskFile {
     /// Bytes between two syncs on a quick disk, which writes them in about a millisecond.
     private static final long SHORTEST_INTERVAL = 256 << 10;
 
+    /// The same after [#hurry].
+    private static final long HURRIED_INTERVAL = 1 << 20;
+
     /// A sync of this many bytes is slow on most disks, and so no reason for a longer interval.
     static final long LONGEST_INTERVAL = 4 << 20;
 
@@ -26,6 +29,7 @@ final class IncrementalSync implements DiskFile {
 
     private final DiskFile file;
     private final LongSupplier nanoTime;
+    private long shortest = SHORTEST_INTERVAL;
     private long interval = SHORTEST_INTERVAL;
     private long unsynced;
     private long quickest = Long.MAX_VALUE;
@@ -72,9 +76,7 @@ final class IncrementalSync implements DiskFile {
             quickest = Math.min(quickest, latest);
             var fitting =
                     Math.max(quickest / QUICKEST_NANOS_PER_BYTE, latest / LATEST_NANOS_PER_BYTE);
-            interval =
-                    Math.clamp(
-                            fitting, SHORTEST_INTERVAL, Math.min(2 * interval, LONGEST_INTERVAL));
+            interval = Math.clamp(fitting, shortest, Math.min(2 * interval, LONGEST_INTERVAL));
         }
     }
 
@@ -82,6 +84,12 @@ final class IncrementalSync implements DiskFile {
     public void sync() throws IOException {
         file.sync();
         unsynced = 0;
+    }
+
+    @Override
+    public void hurry() {
+        shortest = HURRIED_INTERVAL;
+        interval = Math.max(interval, shortest);
     }
 
     @Override

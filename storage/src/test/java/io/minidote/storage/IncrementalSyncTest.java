@@ -24,6 +24,16 @@ class IncrementalSyncTest {
     }
 
     @Test
+    void aTransferredStateGetsAMibAtOnce() throws IOException {
+        try (var file =
+                new GrowingSnapshot(
+                        new IncrementalSync(disk, () -> disk.nanos), "state", () -> {})) {
+            file.write(0, ByteBuffer.allocate(2 * MIB));
+        }
+        assertThat(disk.kibOfSyncs).containsExactly(1024, 1024);
+    }
+
+    @Test
     void aLongWriteIsDivided() throws IOException {
         var bytes = ByteBuffer.allocate(MIB + 7).position(7);
         try (var file = new IncrementalSync(disk, () -> disk.nanos)) {
