@@ -12,6 +12,9 @@ final class MemoryReporter {
 
     private static final long EVERY_NANOS = 2_000_000;
 
+    /// Fewer bytes of tables return with the next collection that runs anyway.
+    private static final long WORTH_COLLECTING = 16 << 20;
+
     /// Updates wait this long for the memory of a half received state. Its donor may be gone.
     private static final Duration WAIT_FOR_DONOR = Duration.ofSeconds(2);
 
@@ -64,7 +67,7 @@ final class MemoryReporter {
         var isRead = node.archive.isSaving() || hasReader;
         compactor.run(tables, guard.isScarce(), guard.needsRoom(), isRead, now);
         // A collection takes time in proportion to the data.
-        if (compactor.returning() > objects.weight() / 16) {
+        if (compactor.returning() > Math.max(WORTH_COLLECTING, objects.weight() / 16)) {
             OldVersions.collect();
         }
         guard.reportData(

@@ -173,7 +173,10 @@ final class HeapRoom {
                     && size < ceiling - LEAST_ROOM
                     && (isCompact || isFreed(total) && !marksItself())) {
                 isCompact &= !isBusy;
-                heap.mark(live + room, Math.max(size, live + room));
+                // G1 frees regions before it applies the bounds, so a tight one would shrink the
+                // heap.
+                var most = Math.max(size, live + room);
+                heap.mark(live + room, Math.max(most, Math.min(ceiling - SMALL, most + SMALL / 2)));
                 largest = heap.size() == size && size < live + room / 2 ? size : 0;
             }
         } else if (looksUntilShrinking == 0 && isTooLarge(size, room)) {

@@ -22,6 +22,10 @@ class HeapRoomTest {
         long garbage;
         boolean isFixed;
         int markings;
+
+        /// G1 applies the bounds as shares of the content that the marking leaves.
+        int leftPercent = 100;
+
         long collections;
         long pausedMillis;
         long compiledMillis;
@@ -68,7 +72,11 @@ class HeapRoomTest {
         public void mark(long least, long most) {
             markings++;
             if (!isFixed) {
-                size = Math.clamp(size, least, Math.max(most, content() * 104 / 100));
+                size =
+                        Math.clamp(
+                                size,
+                                least * leftPercent / 100,
+                                Math.max(most * leftPercent / 100, content() * 104 / 100));
             }
         }
 
@@ -240,5 +248,17 @@ class HeapRoomTest {
         room.setLoading(true);
         look(2, 2 * BUSY);
         assertThat(heap.size).isEqualTo(2 * heap.live + YoungGeneration.LEAST);
+    }
+
+    @Test
+    void markingForMoreRoomDoesNotShrinkTheHeap() throws InterruptedException {
+        look(100, 2 * BUSY);
+        var before = heap.size;
+        heap.garbage = 60 * MIB;
+        heap.leftPercent = 80;
+        look(1, 2 * BUSY);
+
+        assertThat(heap.markings).isEqualTo(2);
+        assertThat(heap.size).isEqualTo(before);
     }
 }
