@@ -16,6 +16,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("slow")
 class ExpensivePipelineTest {
@@ -45,6 +47,29 @@ class ExpensivePipelineTest {
             for (var n = 1; n <= COMMANDS; n++) {
                 assertThat(replies.readLine()).isIn(":" + -n, ":" + (n < 250 ? n : -n));
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void laterWriteStaysBehindThePipelineOfAnEndedConnection(boolean isKilled, @TempDir Path folder)
+            throws IOException {
+        try (var node = NodeInTest.serving(folder.resolve("data"), Map.of());
+                var next = node.connect();
+                var pipeline = new Socket(NodePlace.HOST, node.port())) {
+            var sha = ((Reply.Text) next.call("SCRIPT", "LOAD", SCRIPT)).text();
+            pipeline.getOutputStream()
+                    .write(("EVALSHA " + sha + " 0\r\n").repeat(30).getBytes(US_ASCII));
+            if (!isKilled) {
+                pipeline.shutdownOutput();
+            }
+            await().pollInterval(Duration.ofMillis(5))
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> next.call("GET", "n") instanceof Reply.Text);
+            if (isKilled) {
+                next.call("CLIENT", "KILL", "TYPE", "normal");
+            }
+            assertThat(next.call("INCR", "n").number()).isEqualTo(31);
         }
     }
 }

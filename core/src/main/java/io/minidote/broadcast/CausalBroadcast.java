@@ -16,6 +16,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -91,6 +92,10 @@ public final class CausalBroadcast<P> {
     private final Map<ReplicaId, TreeMap<Long, List<ReplicaId>>> lacking =
             new HashMap<>(); // iterated only to take one out of all
 
+    /// The origins whose first waiting transaction lacks nothing.
+    private final Deque<ReplicaId> ready = new ArrayDeque<>();
+
+    private BooleanSupplier hasTime = () -> true;
     private final DependencyCache dependencyCache = new DependencyCache();
     private long waitingBytes;
     private String malformed = "";
@@ -113,6 +118,17 @@ public final class CausalBroadcast<P> {
     /// From now on, takes in only those transactions of peers that pass a filter.
     public void admitOnly(Predicate<Tagged<P>> filter) {
         admits = filter;
+    }
+
+    /// From now on, delivers waiting transactions only while a condition holds. The others remain
+    /// for [#deliverWaiting].
+    public void deliverWaitingWhile(BooleanSupplier condition) {
+        hasTime = condition;
+    }
+
+    /// Whether a waiting transaction lacks nothing.
+    public boolean hasDeliverable() {
+        return !ready.isEmpty();
     }
 
     /// Everything delivered here.
@@ -232,9 +248,9 @@ public final class CausalBroadcast<P> {
     /// Delivers the transactions that became deliverable by a [#merge], in order.
     public void resume(Consumer<Delivery<P>> deliver) {
         lacking.clear();
-        var ready = new ArrayDeque<Delivery<P>>();
-        List.copyOf(queues.keySet()).forEach(origin -> wake(origin, ready));
-        hand(ready, deliver);
+        ready.clear();
+        queues.keySet().forEach(this::wake);
+        deliverWaiting(deliver);
     }
 
     /// Decodes consecutive frames of one origin before [#receive], so that the receiver can fetch
@@ -307,6 +323,7 @@ public final class CausalBroadcast<P> {
         if (queue != null) {
             queue.forEach(waiting -> waitingBytes -= waiting.frame().weight());
             lacking.values().forEach(of -> of.values().forEach(waiting -> waiting.remove(origin)));
+            ready.remove(origin);
             tails.put(origin, head(origin));
         }
     }
@@ -319,11 +336,11 @@ public final class CausalBroadcast<P> {
         }
         if (!queues.containsKey(origin) && delivered.covers(tagged.after())) {
             takeIn(tagged, delivery.head());
-            if (queues.isEmpty()) { // nothing waits for it, as nearly always
-                advance(tagged, delivery.head());
-                deliver.accept(delivery);
-            } else {
-                hand(new ArrayDeque<>(List.of(delivery)), deliver);
+            advance(tagged, delivery.head());
+            deliver.accept(delivery);
+            if (!queues.isEmpty()) {
+                wakeDependents(tagged.last());
+                deliverWaiting(deliver);
             }
             return Receipt.DELIVERED;
         }
@@ -341,25 +358,35 @@ public final class CausalBroadcast<P> {
         return Receipt.WAITING;
     }
 
-    /// Delivers transactions, and then those that waited for them. This is a loop and no recursion,
-    /// because a chain of waiting transactions may be as long as the queues allow.
-    private void hand(Deque<Delivery<P>> ready, Consumer<Delivery<P>> deliver) {
-        while (!ready.isEmpty()) {
-            var next = ready.remove();
-            var tagged = next.tagged();
-            advance(tagged, next.head());
+    /// Delivers the waiting transactions that lack nothing, and then those that waited for them.
+    public void deliverWaiting(Consumer<Delivery<P>> deliver) {
+        while (!ready.isEmpty() && hasTime.getAsBoolean()) {
+            var origin = ready.remove();
+            var queue = queue(origin);
+            var next = queue.remove();
+            waitingBytes -= next.frame().weight();
+            if (queue.isEmpty()) {
+                queues.remove(origin);
+            }
+            advance(next.tagged(), next.head());
             deliver.accept(next);
-            var waiting = lacking.get(tagged.first().replica());
-            while (waiting != null
-                    && !waiting.isEmpty()
-                    && waiting.firstKey() <= tagged.last().counter()) {
-                waiting.pollFirstEntry().getValue().forEach(origin -> wake(origin, ready));
-            }
-            // The next transaction of the same origin waited behind it, and is not indexed.
-            if (queues.containsKey(tagged.first().replica())) {
-                wake(tagged.first().replica(), ready);
-            }
+            wakeDependents(next.tagged().last());
         }
+    }
+
+    private void wakeDependents(Dot last) {
+        var waiting = lacking.get(last.replica());
+        while (waiting != null && !waiting.isEmpty() && waiting.firstKey() <= last.counter()) {
+            waiting.pollFirstEntry().getValue().forEach(this::wake);
+        }
+        // The next transaction of the same origin waited behind it, and is not indexed.
+        if (queues.containsKey(last.replica())) {
+            wake(last.replica());
+        }
+    }
+
+    private Deque<Delivery<P>> queue(ReplicaId origin) {
+        return Objects.requireNonNull(queues.get(origin), "none of its transactions waits");
     }
 
     private void advance(Tagged<P> tagged, Head head) {
@@ -369,19 +396,13 @@ public final class CausalBroadcast<P> {
 
     /// The first waiting transaction of `origin` has received what it lacked. It is ready, or lacks
     /// something else.
-    private void wake(ReplicaId origin, Deque<Delivery<P>> ready) {
-        var queue = Objects.requireNonNull(queues.get(origin), "none of its transactions waits");
-        var first = queue.getFirst();
-        if (!delivered.covers(first.tagged().after())) {
-            index(origin, first.tagged().after());
-            return;
+    private void wake(ReplicaId origin) {
+        var after = queue(origin).getFirst().tagged().after();
+        if (delivered.covers(after)) {
+            ready.add(origin);
+        } else {
+            index(origin, after);
         }
-        queue.remove();
-        waitingBytes -= first.frame().weight();
-        if (queue.isEmpty()) {
-            queues.remove(origin);
-        }
-        ready.add(first);
     }
 
     private void index(ReplicaId origin, VectorClock after) {

@@ -49,6 +49,8 @@ final class BriefFrames {
 
     private long malformed;
 
+    private boolean isInterrupted;
+
     /// Whether any frame of the current message was new.
     private boolean fresh;
 
@@ -71,8 +73,14 @@ final class BriefFrames {
     boolean waits(ReplicaId origin) {
         var dot = held.containsKey(origin) ? lacked.get(origin) : null;
         return dot != null
-                && context.broadcast.tail(dot.replica()).counter() < dot.counter()
+                && (isInterrupted
+                        || context.broadcast.tail(dot.replica()).counter() < dot.counter())
                 && !context.membership().isForgotten(dot.replica());
+    }
+
+    /// Whether the limit of a step has ended the latest [#retry].
+    boolean isInterrupted() {
+        return isInterrupted;
     }
 
     /// @return whether any of them was new and has been taken in
@@ -112,6 +120,7 @@ final class BriefFrames {
 
     /// Tries the waiting frames again, after others were taken in.
     void retry() {
+        isInterrupted = false;
         for (var before = -1L; !held.isEmpty() && before != heldBytes; ) {
             before = heldBytes;
             List.copyOf(held.keySet()).forEach(this::retry);
@@ -121,9 +130,11 @@ final class BriefFrames {
     private void retry(ReplicaId origin) {
         var queue = held.getOrDefault(origin, new ArrayDeque<>());
         while (!queue.isEmpty()
+                && !isInterrupted
                 && (context.membership().isForgotten(origin)
                         || expand(queue.peek()) != Outcome.WAITS)) {
             heldBytes -= queue.remove().frame().weight();
+            isInterrupted = !context.stepLimit.admitsDelivery();
         }
         if (queue.isEmpty()) {
             held.remove(origin);

@@ -122,6 +122,21 @@ final class RemoteApplier {
         return context.broadcast.waits(origin) || briefs.waits(origin);
     }
 
+    boolean hasDeliverable() {
+        return (context.broadcast.hasDeliverable() || briefs.isInterrupted())
+                && context.leave.isEmpty()
+                && !context.isPaused;
+    }
+
+    /// Continues with the transactions for which an earlier step had no time.
+    void deliverRest() {
+        if (hasDeliverable()) {
+            context.broadcast.deliverWaiting(this::deliver);
+            briefs.retry();
+            evictor.afterPeers();
+        }
+    }
+
     void probed(ReplicaId from, PeerMessage.Probe probe) {
         context.send(from.name(), new PeerMessage.Echo(probe.number()));
         context.antiEntropy().probed(from, context.broadcast.taken());

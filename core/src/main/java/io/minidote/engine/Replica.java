@@ -204,6 +204,11 @@ public final class Replica {
         return waitingBytes() + remoteApplier.briefBytes();
     }
 
+    /// Whether a [StepLimit] has left transactions of peers for the next step.
+    public boolean hasDeliverable() {
+        return remoteApplier.hasDeliverable();
+    }
+
     /// How far the cluster's time is ahead of the machine's clock; negative if it is behind.
     public Duration correction() {
         return context.machineClocks.correction();
@@ -239,6 +244,7 @@ public final class Replica {
             release();
             return context.outbox.drain();
         }
+        context.stepLimit = limit;
         writer.limitBatches(limit);
         for (var i = 0; i < inputs.size(); i++) {
             if (i % TOGETHER == 0) {
@@ -248,6 +254,7 @@ public final class Replica {
         }
         writer.limitBatches(StepLimit.NONE);
         writer.endShared();
+        remoteApplier.deliverRest();
         strongHandler.deliver();
         clientRequests.afterDelivery();
         clientRequests.serve();
@@ -261,6 +268,7 @@ public final class Replica {
         upgradeHandler.announce();
         upgradeHandler.announceSite();
         strongHandler.step();
+        context.stepLimit = StepLimit.NONE;
         endBatch();
         release();
         return context.outbox.drain();
@@ -420,6 +428,7 @@ public final class Replica {
                 && context.membership().leaving().isEmpty()
                 && writer.roomQueue.isEmpty()
                 && context.outbox.isEmpty()
+                && !hasDeliverable()
                 && !context.state.awaitsSweep()
                 && context.rightsDemand.isEmpty()
                 && !context.donor.isBusy()

@@ -184,6 +184,9 @@ public interface ReplicaAccess {
         return false;
     }
 
+    /// Reports the end of a [client][ClientCallback]. No later request passes its queued ones.
+    default void endClient(Object client) {}
+
     /// Starts the queued updates. Otherwise they may wait some milliseconds for the next turn.
     void flush();
 

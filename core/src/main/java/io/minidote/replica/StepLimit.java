@@ -18,4 +18,15 @@ public interface StepLimit {
     default boolean cuts(Input.Updates updates, int done, boolean lacksRoom) {
         return false;
     }
+
+    /// Whether another transaction that has waited for others is delivered. The rest follows in
+    /// later steps.
+    default boolean admitsDelivery() {
+        return true;
+    }
+
+    /// Whether another call on strong keys runs. The rest follows in later entries.
+    default boolean admitsStrongCall() {
+        return true;
+    }
 }

@@ -146,7 +146,7 @@ final class EntryDraft {
                     case Intent.Outcome.Expects expects -> expects;
                 };
         bytes += result == null ? 0 : Answers.length(result);
-        isFull |= bytes >= Math.min(ENOUGH_BYTES, mostBytes(host));
+        isFull |= bytes >= Math.min(ENOUGH_BYTES, mostBytes(host)) || !host.hasTimeForCall();
         return result;
     }
 

@@ -88,6 +88,10 @@ public final class Host {
         return context.stability;
     }
 
+    boolean hasTimeForCall() {
+        return context.stepLimit.admitsStrongCall();
+    }
+
     /// The time that waiting is measured by.
     Instant now() {
         return context.steadyTime;

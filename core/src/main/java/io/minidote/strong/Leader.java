@@ -153,7 +153,7 @@ final class Leader {
             }
             return;
         }
-        if (turns.isEmpty()) {
+        if (turns.isEmpty() && host.hasTimeForCall()) {
             makeEntry();
         }
         if (entry == null && !turns.isEmpty()) {

@@ -8,6 +8,7 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
+import io.minidote.replica.StepLimit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -158,5 +159,47 @@ class BriefFramesTest {
         cluster.settle();
         assertConverged(cluster);
         assertThat(f.replica.waitingMemory()).isZero();
+    }
+
+    /// Only the larger cluster sends brief frames.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void waitingFramesAreDeliveredInSeveralSteps(boolean isLarge) {
+        var cluster = isLarge ? busy() : Cluster.running("a", "b", "f");
+        var late = new ArrayList<Cluster.Message>();
+        cluster.fate =
+                message ->
+                        (message.from() + message.to()).equals("bf") && late.add(message)
+                                ? List.of()
+                                : List.of(message);
+        for (var name : isLarge ? List.of("c", "d", "b") : List.of("b")) {
+            add(cluster, name, "of " + name);
+            cluster.deliverAll();
+        }
+        for (var i = 0; i < 40; i++) {
+            add(cluster, "a", "number " + i);
+            cluster.deliverAll();
+        }
+        cluster.limit =
+                () ->
+                        new StepLimit() {
+                            private int left = 2;
+
+                            @Override
+                            public boolean admitsDelivery() {
+                                return left-- > 0;
+                            }
+                        };
+        var f = cluster.machine("f");
+        assertThat(f.replica.waitingBytes() == 0).isEqualTo(isLarge);
+        for (var message : late) {
+            f.step(new Input.Received(message.envelope()));
+        }
+        var steps = 0;
+        for (; f.replica.hasDeliverable() && steps < 40; steps++) {
+            f.step();
+        }
+        assertThat(steps).isBetween(10, 20);
+        assertConverged(cluster);
     }
 }

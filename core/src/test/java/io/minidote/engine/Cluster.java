@@ -26,6 +26,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.KeyChange;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
+import io.minidote.replica.StepLimit;
 import io.minidote.replica.WatchEvent;
 import io.minidote.replica.WatchLimits;
 import io.minidote.state.DedupWindow;
@@ -199,7 +200,7 @@ final class Cluster {
             batch.add(new Input.Room(room, 0, growth));
             batch.addAll(List.of(inputs));
             try {
-                carryOut(replica.step(batch));
+                carryOut(replica.step(batch, limit.get()));
             } catch (UpdateFailed failed) {
                 restart();
                 step(new Input.Hold(failed.held()));
@@ -419,7 +420,11 @@ final class Cluster {
 
     record Message(String from, String to, Bytes bytes) {
         PeerMessage content() {
-            return ((Decoded.Value<Envelope>) PeerCodec.read(bytes)).value().message();
+            return envelope().message();
+        }
+
+        Envelope envelope() {
+            return ((Decoded.Value<Envelope>) PeerCodec.read(bytes)).value();
         }
     }
 
@@ -447,6 +452,9 @@ final class Cluster {
 
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private int asked;
+
+    /// Gives the limit of each step.
+    Supplier<StepLimit> limit = () -> StepLimit.NONE;
 
     /// What becomes of each message that is sent.
     Function<Message, List<Message>> fate = List::of;

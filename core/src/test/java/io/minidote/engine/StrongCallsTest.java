@@ -14,6 +14,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
+import io.minidote.replica.StepLimit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -161,5 +162,24 @@ class StrongCallsTest extends StrongScenario {
         commitAll();
         assertEquals(
                 List.of("1", "Refused", "Refused 2"), all.stream().map(Supplier::get).toList());
+    }
+
+    @Test
+    void anEntryEndsWithTheTimeOfItsStep() {
+        cluster.limit =
+                () ->
+                        new StepLimit() {
+                            private int left = 2;
+
+                            @Override
+                            public boolean admitsStrongCall() {
+                                return left-- > 0;
+                            }
+                        };
+        var pipeline = send(b, "s:n", "s:n", "s:n", "s:n", "s:n");
+        assertTrue(commit(proposed.remove()));
+        assertEquals(Bytes.of(2), a.value(string("s:n")));
+        commitAll();
+        assertEquals("1 2 3 4 5", pipeline.get());
     }
 }

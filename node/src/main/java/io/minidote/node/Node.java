@@ -453,6 +453,12 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         return RequestQueue.isCrowded(runtime);
     }
 
+    @Override
+    public void endClient(Object client) {
+        var last = new PendingCall(new ClientCallback(client, _ -> {}));
+        ifStarted(here -> here.loop.tell(new Input.GiveUp(last)));
+    }
+
     void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
         RequestQueue.ask(runtime, answer, request);
     }

@@ -182,7 +182,8 @@ public final class Loop implements Runnable {
                 helped = true;
                 if (node.isClosing()
                         || node.failure().isPresent()
-                        || node.incarnation().replica().hasStrongCalls()) {
+                        || node.incarnation().replica().hasStrongCalls()
+                        || node.incarnation().replica().hasDeliverable()) {
                     break;
                 }
                 turns.turn(node.writer.room(), node.mailbox.takeFewAndBrief());

@@ -3,9 +3,9 @@ package io.minidote.runtime;
 import io.minidote.replica.Input;
 import io.minidote.runtime.Mailbox.Mail;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.EnumMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -13,7 +13,8 @@ import java.util.Set;
 /// The mail of clients in the [Mailbox], whose lock guards it.
 ///
 /// If a turn leaves requests, the clients that it has served move behind all others. The mail of
-/// one client keeps its order.
+/// one client keeps its order. Later mail never passes an [Input.GiveUp], nor the requests of its
+/// client before it: the later mail may come from the same program, which has connected again.
 final class RequestLine {
     /// This number of brief requests counts as one other input.
     private static final int BRIEF_FOR_ONE = 8;
@@ -21,6 +22,17 @@ final class RequestLine {
     /// If more are taken at a time, the rest moves to a new queue: adding references to an old
     /// object costs the garbage collector more.
     private static final int MANY = 32;
+
+    /// A client with more queued requests has a pipeline.
+    private static final int FEW = 4;
+
+    /// The order of the mail after a turn.
+    private enum Rank {
+        GIVEN_UP,
+        SHORT,
+        WAITING,
+        SERVED
+    }
 
     private final int limit;
     private Deque<Mail> mails = new ArrayDeque<>();
@@ -129,14 +141,34 @@ final class RequestLine {
         }
     }
 
+    /// Short requests pass the pipelines only after a turn of a pipeline, so neither kind starves.
     private void rotate() {
-        var ahead = new ArrayDeque<Mail>(mails.size());
-        var behind = new ArrayList<Mail>();
+        var queued = new IdentityHashMap<Object, Integer>();
         for (var mail : mails) {
-            (served.contains(client(mail)) ? behind : ahead).add(mail);
+            if (mail instanceof Mail.Request request) {
+                queued.merge(client(mail), request.count(), Integer::sum);
+            }
         }
-        ahead.addAll(behind);
-        mails = ahead;
+        var shortOnesPass = served.stream().anyMatch(it -> queued.getOrDefault(it, 0) > FEW);
+        var givingUp = Collections.newSetFromMap(new IdentityHashMap<>());
+        var ranked = new EnumMap<Rank, Deque<Mail>>(Rank.class);
+        for (var mail : mails.reversed()) {
+            var client = client(mail);
+            if (mail instanceof Mail.Event) {
+                givingUp.add(client);
+            }
+            var rank = Rank.WAITING;
+            if (givingUp.contains(client)) {
+                rank = Rank.GIVEN_UP;
+            } else if (shortOnesPass && queued.getOrDefault(client, 0) <= FEW) {
+                rank = Rank.SHORT;
+            } else if (served.contains(client)) {
+                rank = Rank.SERVED;
+            }
+            ranked.computeIfAbsent(rank, _ -> new ArrayDeque<>()).addFirst(mail);
+        }
+        mails = new ArrayDeque<>(mails.size());
+        ranked.values().forEach(mails::addAll);
         served = Set.of();
     }
 

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// The time is measured, because the size of a request says little about its work. The messages of
 /// peers come first, and then the requests. Each kind has its own time, so neither starves.
+/// Transactions that have waited for others and calls on strong keys have their own times, too.
 final class TurnLimit implements StepLimit {
     static final long LEAST_NANOS = 20_000_000;
     private static final long MOST_NANOS = 50_000_000;
@@ -22,7 +23,10 @@ final class TurnLimit implements StepLimit {
     /// Messages get this multiple of the time of requests: they carry the writes of several nodes.
     static final int FOR_PEERS = 3;
 
-    /// The time of one kind of mail. It begins with the first mail, which is always handled.
+    /// Calls on strong keys get more time, because each of their entries costs a round trip.
+    private static final long STRONG_NANOS = 200_000_000;
+
+    /// The time of one kind of work. It begins with the first piece, which is always handled.
     private final class Share {
         private final long nanos;
         private long began;
@@ -49,6 +53,9 @@ final class TurnLimit implements StepLimit {
     private final LongSupplier clock;
     private final Share peers;
     private final Share clients;
+    private final Share deliveries;
+    private final Share strongCalls = new Share(STRONG_NANOS);
+    private boolean hasMail = true;
 
     /// The mail that the replica has handled, and the mail that returns to the mailbox.
     final List<Mail> handled;
@@ -67,12 +74,13 @@ final class TurnLimit implements StepLimit {
         var nanos = Math.clamp(SYNCS * syncNanos, LEAST_NANOS, MOST_NANOS);
         clients = new Share(nanos);
         peers = new Share(FOR_PEERS * nanos);
+        deliveries = new Share(FOR_PEERS * nanos);
         handled = new ArrayList<>(mails.size());
     }
 
     @Override
     public boolean admits(int index, boolean lacksRoom) {
-        if (index < offset || index - offset >= mails.size()) {
+        if (!hasMail || index < offset || index - offset >= mails.size()) {
             return true;
         }
         var mail = mails.get(index - offset);
@@ -106,5 +114,26 @@ final class TurnLimit implements StepLimit {
                         batch);
         left.add(new Mail.Request(rest, batch.size(), false));
         return true;
+    }
+
+    @Override
+    public boolean admitsDelivery() {
+        return deliveries.admits(false);
+    }
+
+    @Override
+    public boolean admitsStrongCall() {
+        return strongCalls.admits(false);
+    }
+
+    /// The further steps of the turn have no mail.
+    void endMail() {
+        hasMail = false;
+        latest = null;
+    }
+
+    /// Whether work may be left inside the replica.
+    boolean hasInterrupted() {
+        return deliveries.isOver || strongCalls.isOver;
     }
 }

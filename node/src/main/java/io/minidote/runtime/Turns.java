@@ -42,6 +42,9 @@ final class Turns {
     private static final int MOST_INPUTS = 512;
     private static final long MOST_MESSAGE_BYTES = 4 << 20;
 
+    /// The same while earlier transactions await their delivery. More would exceed `limit.waiting`.
+    private static final long FEW_MESSAGE_BYTES = 64 << 10;
+
     /// Time for which a replica that starts with data waits for the other members if it hears none.
     /// They need as long to notice that an earlier process of this node is silent.
     private static final Duration IDENTITY_CHECK = Duration.ofSeconds(3);
@@ -153,7 +156,11 @@ final class Turns {
             throw new IOException("a part of the node failed", node.failure().get());
         }
         var room = node.writer.room();
-        turn(room, node.mailbox.take(MOST_INPUTS, Math.min(room / 4, MOST_MESSAGE_BYTES)));
+        var bytes =
+                node.incarnation().replica().hasDeliverable()
+                        ? FEW_MESSAGE_BYTES
+                        : MOST_MESSAGE_BYTES;
+        turn(room, node.mailbox.take(MOST_INPUTS, Math.min(room / 4, bytes)));
         if (merging.isPresent()) { // only here no caller holds any of the data
             statusReader.membersChanged(node.incarnation().replica().status());
             beginRecovered(List.of(merging.get().run()));
@@ -220,7 +227,11 @@ final class Turns {
         }
         var stepped = System.nanoTime();
         backlogged = node.mailbox.backlogged();
-        perform(actions);
+        limit.endMail();
+        perform(actions, limit);
+        if (limit.hasInterrupted()) {
+            node.mailbox.nudge();
+        }
         node.gateway.endTurn();
         var finished = System.nanoTime();
         if (node.incarnation().replica().awaitsReports()) {
@@ -323,9 +334,13 @@ final class Turns {
                 .orElse(Duration.ZERO);
     }
 
+    private void perform(List<Action> wanted) throws IOException {
+        perform(wanted, StepLimit.NONE);
+    }
+
     /// Carries out actions. If they appended anything, steps the replica again, which then releases
     /// replies and messages.
-    private void perform(List<Action> wanted) throws IOException {
+    private void perform(List<Action> wanted, StepLimit limit) throws IOException {
         var actions = wanted;
         while (!actions.isEmpty()) {
             var frames = new ArrayList<Frame>();
@@ -356,7 +371,7 @@ final class Turns {
                 inputs.add(node.writer.roomInput(node.writer.room()));
             }
             node.strong.moveInputsTo(inputs);
-            actions = step(inputs);
+            actions = step(inputs, limit);
         }
     }
 

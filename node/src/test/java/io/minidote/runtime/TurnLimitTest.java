@@ -75,12 +75,13 @@ class TurnLimitTest {
     }
 
     @Test
-    void aCancellationStaysBehindItsRequest() {
+    void aCancellationStaysBetweenItsRequestAndLaterOnes() {
         var first = offer("a", 1);
         var second = offer("a", 1);
         mailbox.put(1, new Input.GiveUp(second.id()));
+        var third = offer("a", 1);
         var other = offer("b", 1);
-        for (var next : List.of(first, other, second, new Input.GiveUp(second.id()))) {
+        for (var next : List.of(first, second, new Input.GiveUp(second.id()), other, third)) {
             assertThat(turn()).containsExactly(next);
         }
     }
@@ -115,5 +116,28 @@ class TurnLimitTest {
         first.answer(new Response.UpdatedEach(clock, List.of(1, 2)));
         assertThat(responses)
                 .containsExactly(new Response.UpdatedEach(clock, List.of(1, 2, refusal)));
+    }
+
+    @Test
+    void shortRequestsAndPipelinesAlternate() {
+        var a = offer("a", 1);
+        var b = offer("b", 5);
+        offer("a", 5);
+        var early = offer("c", 1);
+        assertThat(turn()).containsExactly(a);
+        assertThat(turn()).containsExactly(early);
+        offer("d", 1);
+        assertThat(turn()).containsExactly(b);
+    }
+
+    @Test
+    void deliveriesHaveTheirOwnTimeInAllStepsOfATurn() {
+        var limit = new TurnLimit(List.of(), 0, 0, () -> now);
+        now += 100 * TurnLimit.LEAST_NANOS;
+        assertThat(limit.admitsDelivery() && limit.admitsDelivery()).isTrue();
+        limit.endMail();
+        now += TurnLimit.FOR_PEERS * TurnLimit.LEAST_NANOS;
+        assertThat(limit.admitsDelivery()).isFalse();
+        assertThat(limit.hasInterrupted()).isTrue();
     }
 }

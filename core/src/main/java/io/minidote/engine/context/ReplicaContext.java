@@ -35,6 +35,7 @@ import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
+import io.minidote.replica.StepLimit;
 import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
@@ -96,6 +97,9 @@ public final class ReplicaContext {
     /// Whether it has ended for a merge in place. Then it accepts no frames either.
     public boolean isPaused;
 
+    /// The limit of the running step.
+    public StepLimit stepLimit = StepLimit.NONE;
+
     /// Whether the members refuse this node as expelled. Its updates would reach none of them.
     public boolean isExpelled;
 
@@ -146,6 +150,7 @@ public final class ReplicaContext {
         broadcast =
                 new CausalBroadcast<>(
                         saved.heads(), ReplicaContext::read, settings.limits().waitingBytes());
+        broadcast.deliverWaitingWhile(() -> stepLimit.admitsDelivery());
         Invariant.check(
                 broadcast.delivered().equals(saved.view().clock()),
                 "the saved view has %s, its heads %s",

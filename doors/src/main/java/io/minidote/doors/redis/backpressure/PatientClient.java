@@ -93,6 +93,14 @@ public final class PatientClient {
         left = true;
         unsent.clear();
         line.leave(this);
+        end();
+    }
+
+    /// Keeps the accepted requests ahead of those of the client's next connection. From any thread.
+    public void end() {
+        if (unanswered.get() > 0) {
+            replica.endClient(channel);
+        }
     }
 
     private void ask(Consumer<Response> answer, Question question) {

@@ -259,6 +259,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     @Override
     public void close() {
         door.left(this);
+        client.replica().end();
         var _ = channel.close();
     }
 
@@ -346,6 +347,7 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
             client.beginRound();
             read();
             endRound();
+            client.replica().end();
         }
     }
 
