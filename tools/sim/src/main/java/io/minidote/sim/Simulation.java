@@ -220,12 +220,22 @@ public final class Simulation {
     }
 
     private void awaitQuiet() {
-        for (var round = 0; round < (run.has(Feature.SLOW_LINKS) ? SLOW_ROUNDS : 1); round++) {
+        for (var round = 0;
+                round < (run.has(Feature.SLOW_LINKS) || mergesInChain() ? SLOW_ROUNDS : 1);
+                round++) {
             var starts = starts();
             if (becomesQuiet() || starts == starts()) {
                 return;
             }
         }
+    }
+
+    /// No link reports the cuts of a chain. So each node waits its whole patience for a merge in
+    /// place, and only then can pass the state on.
+    private boolean mergesInChain() {
+        return !faultInjector.everyLinkWorks()
+                && run.has(Feature.MERGES_IN_PLACE)
+                && nodes.stream().anyMatch(SimulatedNode::awaitsMerge);
     }
 
     private List<Long> starts() {
