@@ -36,6 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
@@ -130,6 +131,39 @@ class MemoryBudgetTest {
             }
             assertThat(Duration.ofMillis(memoryField(client, "paused_millis")))
                     .isLessThan(Duration.between(began, Instant.now()).dividedBy(4));
+        }
+        assertWithinBudget();
+    }
+
+    /// Such values leave a third or a half of their regions of the heap unused.
+    @ParameterizedTest
+    @ValueSource(ints = {355_000, 530_000})
+    void cacheSurvivesValuesThatWasteTheHeap(int bytes) throws Exception {
+        try (var client = connect()) {
+            client.configSet("maxmemory-policy", "allkeys-lru");
+            write(7_000, "a".repeat(20_000), 1);
+            var value = "b".repeat(bytes);
+            for (var key = 0; key < (400 << 20) / bytes; key++) {
+                client.set("large" + key, value);
+            }
+            assertThat(mebibytes(client, "used")).isGreaterThan(64);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SADD k, SPOP k", "ZADD k 1, ZPOPMIN k", "ZADD k 1, ZREMRANGEBYRANK k 1"})
+    void removalOfManyLongMembersIsRefusedUntilItFits(String add, String remove) throws Exception {
+        try (var client = node.connect(PATIENCE)) {
+            for (var i = 1; i <= 6_000; i++) {
+                client.call((add + " " + i + "m".repeat(20_000)).split(" ", -1)).orFail();
+            }
+            for (var count = 2_800;
+                    client.call((remove + " " + count).split(" ", -1))
+                            instanceof Reply.Failure refusal;
+                    count = count * 3 / 4) {
+                assertThat(refusal.toString()).contains("not enough memory");
+                assertThat(count).isGreaterThan(200);
+            }
         }
         assertWithinBudget();
     }

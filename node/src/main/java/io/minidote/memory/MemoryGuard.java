@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,7 @@ public final class MemoryGuard {
     private final MemoryPlan plan;
     private final long oldRoom;
     private final LongConsumer limitData;
+    private final BooleanSupplier evicts;
 
     private volatile @Nullable MemoryUse use;
     private final AtomicReference<@Nullable Snapshot> snapshot = new AtomicReference<>();
@@ -93,7 +95,10 @@ public final class MemoryGuard {
 
     /// @param oldRoom the room for old versions in tables
     /// @param limitData receives the weight beyond which the data may not grow, or [Long#MAX_VALUE]
-    public MemoryGuard(MemoryPlan plan, long oldRoom, LongConsumer limitData) {
+    /// @param evicts whether the node evicts keys beyond that weight
+    public MemoryGuard(
+            MemoryPlan plan, long oldRoom, LongConsumer limitData, BooleanSupplier evicts) {
+        this.evicts = evicts;
         this.plan = plan;
         this.oldRoom = oldRoom;
         this.limitData = limitData;
@@ -250,9 +255,11 @@ public final class MemoryGuard {
             return;
         }
         toleratedLack = lack < -free / 4 ? 0 : Math.max(0, lack) + free / 2;
-        if (!isFull && !mayGrow) {
+        // A cache keeps its weight while its new values take more heap, so it must shrink.
+        var mustShrink = lack > 0 && evicts.getAsBoolean();
+        if ((!isFull || mustShrink) && !mayGrow) {
             isFull = true;
-            limitData.accept(Math.max(MIB, data.weight()));
+            limitData.accept(Math.max(MIB, data.weight() - (mustShrink ? data.weight() / 4 : 0)));
         }
     }
 

@@ -466,7 +466,8 @@ public final class Configuration {
         return new MemoryGuard(
                 plan,
                 Math.max(plan.oldVersions(memory().max()), memory().old()),
-                eviction::setRoom);
+                eviction::setRoom,
+                eviction::isOn);
     }
 
     public MemoryLimit memory() {

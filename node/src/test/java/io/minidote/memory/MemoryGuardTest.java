@@ -16,11 +16,13 @@ class MemoryGuardTest {
 
     private long dataLimit = Long.MAX_VALUE;
     private long now;
+    private boolean evicts;
     private final MemoryGuard guard =
             new MemoryGuard(
                     new MemoryPlan(512 << 20, 256 << 20, 128 << 20),
                     40 << 20,
-                    limit -> dataLimit = limit);
+                    limit -> dataLimit = limit,
+                    () -> evicts);
 
     private void process(long content, long tables) {
         guard.reportProcess(
@@ -175,7 +177,8 @@ class MemoryGuardTest {
     @CsvSource({"512, 271", "2048, 1515", "4096, 3154", "32768, 26214"})
     void acceptedDataFitsIntoAnEqualNode(long total, long heap) {
         var plan = MemoryPlan.of(OptionalLong.empty(), total << 20, heap << 20, true);
-        var filled = new MemoryGuard(plan, Long.MAX_VALUE, limit -> dataLimit = limit);
+        var filled =
+                new MemoryGuard(plan, Long.MAX_VALUE, limit -> dataLimit = limit, () -> evicts);
         var use = new MemoryUse(0, 0, 0, heap << 20, 0, 0);
         var weight = 0L;
         for (var step = 0; step < total && dataLimit == Long.MAX_VALUE; step++) {
@@ -230,5 +233,21 @@ class MemoryGuardTest {
         guard.reportData(new MemoryGuard.Data(120 << 20, 0, 0, 0, false), now);
         process(215, 0);
         assertThat(guard.isPaused()).isTrue();
+    }
+
+    @Test
+    void cacheShrinksWheneverItsValuesOutgrowTheHeap() {
+        evicts = true;
+        old(0, false);
+        process(240, 0);
+        collectFor(3);
+        process(240, 0);
+        assertThat(dataLimit).isEqualTo(75 << 20);
+
+        guard.reportData(new MemoryGuard.Data(72 << 20, 0, 0, 0, false), now);
+        process(260, 0);
+        collectFor(3);
+        process(260, 0);
+        assertThat(dataLimit).isEqualTo(54 << 20);
     }
 }

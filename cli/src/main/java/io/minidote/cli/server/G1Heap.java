@@ -29,6 +29,8 @@ final class G1Heap implements HeapRoom.Heap {
             ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
     private final @Nullable CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
     private final MemoryPoolMXBean old = pool("G1 Old Gen");
+    private final MemoryPoolMXBean eden = pool("G1 Eden Space");
+    private final long leastYoung = Long.parseLong(option("NewSize"));
     private final MemoryPoolMXBean survivors = pool("G1 Survivor Space");
     private final List<BufferPoolMXBean> buffers =
             ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class);
@@ -96,6 +98,15 @@ final class G1Heap implements HeapRoom.Heap {
     public long content() {
         return Math.max(
                 HeapRoom.LEAST_ROOM, old.getUsage().getUsed() + survivors.getUsage().getUsed());
+    }
+
+    /// The content with the unused ends of its regions, as far as they show. Only two values of 360
+    /// kB fit a region, and no pool counts the rest. But G1 lets the young generation fall below
+    /// its minimum only if no other region is free.
+    long occupied() {
+        var forNew = eden.getUsage().getCommitted();
+        var isCramped = forNew + survivors.getUsage().getCommitted() < leastYoung;
+        return isCramped ? Math.max(content(), size() - forNew) : content();
     }
 
     @Override

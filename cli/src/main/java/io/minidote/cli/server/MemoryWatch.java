@@ -128,7 +128,7 @@ final class MemoryWatch {
                     new MemoryUse(
                             resident,
                             Math.max(size, heap.size()),
-                            heap.content(),
+                            heap.occupied(),
                             Runtime.getRuntime().maxMemory(),
                             heap.outside(),
                             Transport.bufferBytes());

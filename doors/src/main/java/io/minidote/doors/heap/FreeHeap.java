@@ -27,6 +27,9 @@ public final class FreeHeap {
 
     private static final int ARRAY_HEADER = 16;
 
+    /// About the bytes in one leaf of a large collection.
+    private static final int LEAF = 1 << 10;
+
     private FreeHeap() {}
 
     /// Makes all doors ask the budget of a server, before the first one opens.
@@ -57,6 +60,21 @@ public final class FreeHeap {
     /// For elements that are about to be added or removed, in an operation and its new object.
     public static void toWrite(long elements) {
         toList(elements + elements / 2);
+    }
+
+    /// For members that are about to be removed by their names. The log copies the names several
+    /// times, and each removal copies the neighbours in its leaf.
+    ///
+    /// @param size the number of all members
+    /// @return the names
+    public static List<Bytes> toRemove(List<Bytes> names, int size) {
+        var bytes = 0L;
+        for (var name : names) {
+            bytes += name.length();
+        }
+        var others = bytes / Math.max(1, names.size()) * (size - names.size());
+        require(4 * bytes + Math.min(others, (long) names.size() * LEAF));
+        return names;
     }
 
     /// For JSON texts that are about to be stored. The document and the log each get a copy.

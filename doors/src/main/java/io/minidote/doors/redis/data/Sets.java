@@ -259,7 +259,7 @@ public final class Sets {
                     return RedisType.update(
                             writing,
                             key,
-                            new AddWinsSet.Operation.Remove(popped),
+                            new AddWinsSet.Operation.Remove(FreeHeap.toRemove(popped, set.size())),
                             () ->
                                     request.size() == 3
                                             ? new Answer.Distinct(Answer.bytes(popped))

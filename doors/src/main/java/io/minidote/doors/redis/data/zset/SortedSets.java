@@ -351,6 +351,9 @@ public final class SortedSets {
             Function<List<Scored>, Answer> answer) {
         var names = new ArrayList<Bytes>(members.size());
         members.forEach(each -> names.add(each.member()));
+        if (names.size() > 1) {
+            var _ = FreeHeap.toRemove(names, writing.read(key).size());
+        }
         return members.isEmpty()
                 ? answer.apply(members)
                 : RedisType.update(
