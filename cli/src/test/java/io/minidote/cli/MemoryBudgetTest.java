@@ -152,7 +152,7 @@ class MemoryBudgetTest {
 
     @ParameterizedTest
     @CsvSource({"SADD k, SPOP k", "ZADD k 1, ZPOPMIN k", "ZADD k 1, ZREMRANGEBYRANK k 1"})
-    void removalOfManyLongMembersIsRefusedUntilItFits(String add, String remove) throws Exception {
+    void nodeSurvivesTheLargestRemovalThatItAccepts(String add, String remove) throws Exception {
         try (var client = node.connect(PATIENCE)) {
             for (var i = 1; i <= 6_000; i++) {
                 client.call((add + " " + i + "m".repeat(20_000)).split(" ", -1)).orFail();

@@ -339,8 +339,12 @@ public final class CausalBroadcast<P> {
             advance(tagged, delivery.head());
             deliver.accept(delivery);
             if (!queues.isEmpty()) {
+                // The rest of an earlier step must not take the time of new messages.
+                var hadRest = hasDeliverable();
                 wakeDependents(tagged.last());
-                deliverWaiting(deliver);
+                if (!hadRest) {
+                    deliverWaiting(deliver);
+                }
             }
             return Receipt.DELIVERED;
         }

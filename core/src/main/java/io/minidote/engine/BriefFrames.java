@@ -134,7 +134,7 @@ final class BriefFrames {
                 && (context.membership().isForgotten(origin)
                         || expand(queue.peek()) != Outcome.WAITS)) {
             heldBytes -= queue.remove().frame().weight();
-            isInterrupted = !context.stepLimit.admitsDelivery();
+            isInterrupted = !context.mayDeliverWaiting();
         }
         if (queue.isEmpty()) {
             held.remove(origin);

@@ -144,7 +144,9 @@ final class RemoteApplier {
     }
 
     private void reportReceived(ReplicaId from, ReplicaId origin, boolean end, boolean fresh) {
-        briefs.retry();
+        if (!briefs.isInterrupted()) {
+            briefs.retry();
+        }
         evictor.afterPeers();
         context.antiEntropy().received(from, origin, end, fresh, context.broadcast.taken());
     }

@@ -8,6 +8,7 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
+import io.minidote.replica.Response;
 import io.minidote.replica.StepLimit;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -201,5 +202,37 @@ class BriefFramesTest {
         }
         assertThat(steps).isBetween(10, 20);
         assertConverged(cluster);
+    }
+
+    @Test
+    void forgottenMemberLosesNoTransactionThatOnlyLackedTime() {
+        var cluster = Cluster.running("a", "b", "f");
+        cluster.limit =
+                () ->
+                        new StepLimit() {
+                            @Override
+                            public boolean admitsDelivery() {
+                                return false;
+                            }
+                        };
+        var late = new ArrayList<Cluster.Message>();
+        cluster.fate =
+                message ->
+                        (message.from() + message.to()).equals("bf") && late.add(message)
+                                ? List.of()
+                                : List.of(message);
+        for (var name : List.of("b", "a")) {
+            add(cluster, name, "of " + name);
+            cluster.deliverAll();
+        }
+        var f = cluster.machine("f");
+        late.forEach(message -> f.step(new Input.Received(message.envelope())));
+        assertThat(f.replica.hasDeliverable()).isTrue();
+
+        var a = cluster.machine("a");
+        cluster.fate = _ -> List.of();
+        cluster.pass(10_000);
+        assertThat(f.forgetByForce("a")).isEqualTo(new Response.Forgotten(a.id));
+        assertThat(f.view.read(SET)).isEqualTo(a.view.read(SET));
     }
 }

@@ -217,7 +217,12 @@ public final class MemoryGuard {
         } else if (collections >= COLLECTIONS && now - hopefulAt >= FUTILE_NANOS) {
             // The room for the copies of one large update is no reason to limit the data.
             var fitsAlone = largest > free / 2 && fits(largest, measured, free / 2);
-            tolerate(old, lack, free, fitsAlone);
+            // A cache keeps its weight while its new values take more heap.
+            var mustShrink =
+                    evicts.getAsBoolean()
+                            && largest <= free / 2
+                            && measured.content() + free > ceiling;
+            tolerate(old, lack, free, fitsAlone, mustShrink);
         }
         toleratedOld = Math.min(toleratedOld, old);
         toleratedLack = Math.min(toleratedLack, Math.max(0, lack) + free / 2);
@@ -249,14 +254,12 @@ public final class MemoryGuard {
         return data.hasReader() || isMerging || clientReads;
     }
 
-    private void tolerate(long old, long lack, long free, boolean mayGrow) {
+    private void tolerate(long old, long lack, long free, boolean mayGrow, boolean mustShrink) {
         if (old - toleratedOld > oldRoom) {
             toleratedOld = old - oldRoom / 4;
             return;
         }
         toleratedLack = lack < -free / 4 ? 0 : Math.max(0, lack) + free / 2;
-        // A cache keeps its weight while its new values take more heap, so it must shrink.
-        var mustShrink = lack > 0 && evicts.getAsBoolean();
         if ((!isFull || mustShrink) && !mayGrow) {
             isFull = true;
             limitData.accept(Math.max(MIB, data.weight() - (mustShrink ? data.weight() / 4 : 0)));

@@ -3,9 +3,9 @@ package io.minidote.runtime;
 import io.minidote.replica.Input;
 import io.minidote.runtime.Mailbox.Mail;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.EnumMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
@@ -25,14 +25,6 @@ final class RequestLine {
 
     /// A client with more queued requests has a pipeline.
     private static final int FEW = 4;
-
-    /// The order of the mail after a turn.
-    private enum Rank {
-        GIVEN_UP,
-        SHORT,
-        WAITING,
-        SERVED
-    }
 
     private final int limit;
     private Deque<Mail> mails = new ArrayDeque<>();
@@ -151,24 +143,27 @@ final class RequestLine {
         }
         var shortOnesPass = served.stream().anyMatch(it -> queued.getOrDefault(it, 0) > FEW);
         var givingUp = Collections.newSetFromMap(new IdentityHashMap<>());
-        var ranked = new EnumMap<Rank, Deque<Mail>>(Rank.class);
+        var ahead = new ArrayDeque<Mail>(mails.size());
+        var passing = new ArrayList<Mail>();
+        var behind = new ArrayDeque<Mail>();
         for (var mail : mails.reversed()) {
             var client = client(mail);
             if (mail instanceof Mail.Event) {
                 givingUp.add(client);
+                passing.forEach(ahead::addFirst);
+                passing.clear();
             }
-            var rank = Rank.WAITING;
             if (givingUp.contains(client)) {
-                rank = Rank.GIVEN_UP;
+                ahead.addFirst(mail);
             } else if (shortOnesPass && queued.getOrDefault(client, 0) <= FEW) {
-                rank = Rank.SHORT;
-            } else if (served.contains(client)) {
-                rank = Rank.SERVED;
+                passing.add(mail);
+            } else {
+                (served.contains(client) ? behind : ahead).addFirst(mail);
             }
-            ranked.computeIfAbsent(rank, _ -> new ArrayDeque<>()).addFirst(mail);
         }
-        mails = new ArrayDeque<>(mails.size());
-        ranked.values().forEach(mails::addAll);
+        passing.forEach(ahead::addFirst);
+        ahead.addAll(behind);
+        mails = ahead;
         served = Set.of();
     }
 

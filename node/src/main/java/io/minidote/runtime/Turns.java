@@ -43,7 +43,7 @@ final class Turns {
     private static final long MOST_MESSAGE_BYTES = 4 << 20;
 
     /// The same while earlier transactions await their delivery. More would exceed `limit.waiting`.
-    private static final long FEW_MESSAGE_BYTES = 64 << 10;
+    private static final long FEW_MESSAGE_BYTES = 256 << 10;
 
     /// Time for which a replica that starts with data waits for the other members if it hears none.
     /// They need as long to notice that an earlier process of this node is silent.
@@ -89,6 +89,9 @@ final class Turns {
     private boolean toldExpelled;
 
     private boolean toldShort;
+
+    /// Whether the latest turn has left work inside the replica.
+    private boolean hasRest;
 
     Turns(Lifecycle node, Pacing pacing, Runnable onSetAside) {
         this.node = node;
@@ -206,7 +209,7 @@ final class Turns {
         var offered = addInputs(mails, inputs);
         var limit = new TurnLimit(offered, offset, node.writer.syncNanos(), System::nanoTime);
         node.strong.tick();
-        if (inputs.size() == usual && !mails.isEmpty() && !node.strong.isUrgent()) {
+        if (inputs.size() == usual && !mails.isEmpty() && !node.strong.isUrgent() && !hasRest) {
             return; // the mail was only for the group
         }
         turnBegan = began;
@@ -229,7 +232,8 @@ final class Turns {
         backlogged = node.mailbox.backlogged();
         limit.endMail();
         perform(actions, limit);
-        if (limit.hasInterrupted()) {
+        hasRest = limit.hasInterrupted();
+        if (hasRest) {
             node.mailbox.nudge();
         }
         node.gateway.endTurn();

@@ -113,6 +113,17 @@ class MemoryGuardTest {
     }
 
     @Test
+    void oversizedUpdateDoesNotShrinkACache() {
+        evicts = true;
+        old(0, false);
+        process(100, 186);
+        assertThat(guard.announce(31 << 20, now)).isTrue();
+        collectFor(3);
+        assertThat(guard.announce(31 << 20, now)).isFalse();
+        assertThat(dataLimit).isEqualTo(100 << 20);
+    }
+
+    @Test
     void largeUpdateWaitsForRoomAndIsRefusedIfNoneComes() {
         process(100, 186);
         assertThat(guard.isPaused()).isFalse();

@@ -140,4 +140,18 @@ class TurnLimitTest {
         assertThat(limit.admitsDelivery()).isFalse();
         assertThat(limit.hasInterrupted()).isTrue();
     }
+
+    @Test
+    void anEndedClientPassesOnlyServedOnes() {
+        var first = offer("a", 1);
+        var pipeline = offer("a", 5);
+        var earlier = offer("b", 5);
+        var ended = offer("c", 1);
+        mailbox.put(1, new Input.GiveUp(ended.id()));
+        var later = offer("d", 1);
+        for (var next :
+                List.of(first, earlier, ended, new Input.GiveUp(ended.id()), later, pipeline)) {
+            assertThat(turn()).containsExactly(next);
+        }
+    }
 }

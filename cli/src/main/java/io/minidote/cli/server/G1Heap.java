@@ -56,6 +56,11 @@ final class G1Heap implements HeapRoom.Heap {
     /// The content after a full collection, while the heap stays nearly full.
     private long afterFullCollection;
 
+    /// The unused ends of regions, and the number of the collection that has shown them.
+    private volatile long waste;
+
+    private volatile long wasteAt;
+
     private G1Heap() {}
 
     /// Empty with another JVM or collector, and if a marking would stop the node.
@@ -104,9 +109,14 @@ final class G1Heap implements HeapRoom.Heap {
     /// kB fit a region, and no pool counts the rest. But G1 lets the young generation fall below
     /// its minimum only if no other region is free.
     long occupied() {
-        var forNew = eden.getUsage().getCommitted();
-        var isCramped = forNew + survivors.getUsage().getCommitted() < leastYoung;
-        return isCramped ? Math.max(content(), size() - forNew) : content();
+        var collections = collections();
+        if (collections != wasteAt) { // only a young collection sizes that generation
+            var forNew = eden.getUsage().getCommitted();
+            var isCramped = forNew + survivors.getUsage().getCommitted() < leastYoung;
+            waste = isCramped ? Math.clamp(size() - forNew - content(), 0, content() / 2) : 0;
+            wasteAt = collections;
+        }
+        return content() + waste;
     }
 
     @Override

@@ -207,7 +207,7 @@ final class HeapRoom {
     }
 
     private boolean isTooLarge(long size, long room) {
-        var spare = isBusy ? room / 4 : room;
+        var spare = isBusy ? Math.max(room / 4, YoungGeneration.LEAST) : room;
         return size > Math.max(live + room, smallest) + Math.max(spare, leastGain());
     }
 

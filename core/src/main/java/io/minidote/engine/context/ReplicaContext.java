@@ -150,7 +150,7 @@ public final class ReplicaContext {
         broadcast =
                 new CausalBroadcast<>(
                         saved.heads(), ReplicaContext::read, settings.limits().waitingBytes());
-        broadcast.deliverWaitingWhile(() -> stepLimit.admitsDelivery());
+        broadcast.deliverWaitingWhile(this::mayDeliverWaiting);
         Invariant.check(
                 broadcast.delivered().equals(saved.view().clock()),
                 "the saved view has %s, its heads %s",
@@ -592,5 +592,10 @@ public final class ReplicaContext {
         return savesMemory
                 ? Math.min(limits.waitingBytes(), limits.windowBytes() + limits.transactionBytes())
                 : limits.waitingBytes();
+    }
+
+    /// No limit applies while a member leaves, because its waiting transactions would be dropped.
+    public boolean mayDeliverWaiting() {
+        return stepLimit.admitsDelivery() || !membership().leaving().isEmpty();
     }
 }

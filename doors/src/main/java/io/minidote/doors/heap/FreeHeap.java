@@ -68,11 +68,14 @@ public final class FreeHeap {
     /// @param size the number of all members
     /// @return the names
     public static List<Bytes> toRemove(List<Bytes> names, int size) {
+        if (names.size() <= 1) {
+            return names; // such a request can't be split
+        }
         var bytes = 0L;
         for (var name : names) {
             bytes += name.length();
         }
-        var others = bytes / Math.max(1, names.size()) * (size - names.size());
+        var others = bytes / names.size() * (size - names.size());
         require(4 * bytes + Math.min(others, (long) names.size() * LEAF));
         return names;
     }
