@@ -134,7 +134,9 @@ class TurnLimitTest {
     void deliveriesHaveTheirOwnTimeInAllStepsOfATurn() {
         var limit = new TurnLimit(List.of(), 0, 0, () -> now);
         now += 100 * TurnLimit.LEAST_NANOS;
-        assertThat(limit.admitsDelivery() && limit.admitsDelivery()).isTrue();
+        assertThat(limit.admitsDelivery()).isTrue();
+        now += TurnLimit.LEAST_NANOS;
+        assertThat(limit.admitsDelivery()).isTrue();
         limit.endMail();
         now += TurnLimit.FOR_PEERS * TurnLimit.LEAST_NANOS;
         assertThat(limit.admitsDelivery()).isFalse();

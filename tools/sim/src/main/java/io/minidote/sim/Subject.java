@@ -61,6 +61,9 @@ public interface Subject {
     static Subject real(ReplicaId self, Settings settings, SavedState saved) {
         var replica = new Replica(self, settings, saved);
         return new Subject() {
+            /// A replica has no status before its first step.
+            private boolean hasBegun;
+
             @Override
             public void replay(Frame frame) {
                 replica.replay(frame);
@@ -68,6 +71,7 @@ public interface Subject {
 
             @Override
             public List<Action> step(List<Input> inputs) {
+                hasBegun = true;
                 return replica.step(inputs);
             }
 
@@ -78,11 +82,12 @@ public interface Subject {
 
             @Override
             public boolean awaitsMerge() {
-                return replica.status()
-                        .states()
-                        .fetching()
-                        .filter(it -> it.stage() == Status.Transfer.Stage.MERGING)
-                        .isPresent();
+                return hasBegun
+                        && replica.status()
+                                .states()
+                                .fetching()
+                                .filter(it -> it.stage() == Status.Transfer.Stage.MERGING)
+                                .isPresent();
             }
         };
     }
