@@ -176,7 +176,8 @@ final class HeapRoom {
                 // G1 frees regions before it applies the bounds, so a tight one would shrink the
                 // heap.
                 var most = Math.max(size, live + room);
-                heap.mark(live + room, Math.max(most, Math.min(ceiling - SMALL, most + SMALL / 2)));
+                var slack = live > SMALL ? 0 : SMALL / 2; // a large heap would keep a higher peak
+                heap.mark(live + room, Math.max(most, Math.min(ceiling - SMALL, most + slack)));
                 largest = heap.size() == size && size < live + room / 2 ? size : 0;
             }
         } else if (looksUntilShrinking == 0 && isTooLarge(size, room)) {
