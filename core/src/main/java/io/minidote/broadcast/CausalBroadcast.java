@@ -339,10 +339,10 @@ public final class CausalBroadcast<P> {
             advance(tagged, delivery.head());
             deliver.accept(delivery);
             if (!queues.isEmpty()) {
-                // The rest of an earlier step must not take the time of new messages.
-                var hadRest = hasDeliverable();
+                // Work left by an earlier step must not take the time of new messages.
+                var hadDeliverable = hasDeliverable();
                 wakeDependents(tagged.last());
-                if (!hadRest) {
+                if (!hadDeliverable) {
                     deliverWaiting(deliver);
                 }
             }

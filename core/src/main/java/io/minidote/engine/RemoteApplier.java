@@ -129,7 +129,7 @@ final class RemoteApplier {
     }
 
     /// Continues with the transactions for which an earlier step had no time.
-    void deliverRest() {
+    void resumeDelivery() {
         if (hasDeliverable()) {
             context.broadcast.deliverWaiting(this::deliver);
             briefs.retry();

@@ -254,7 +254,7 @@ public final class Replica {
         }
         writer.limitBatches(StepLimit.NONE);
         writer.endShared();
-        remoteApplier.deliverRest();
+        remoteApplier.resumeDelivery();
         strongHandler.deliver();
         clientRequests.afterDelivery();
         clientRequests.serve();

@@ -54,6 +54,16 @@ class BriefFramesTest {
         return sent;
     }
 
+    private static List<Cluster.Message> holdFromBToF(Cluster cluster) {
+        var late = new ArrayList<Cluster.Message>();
+        cluster.fate =
+                message ->
+                        (message.from() + message.to()).equals("bf") && late.add(message)
+                                ? List.of()
+                                : List.of(message);
+        return late;
+    }
+
     private static void assertConverged(Cluster cluster) {
         for (var machine : cluster.machines.values()) {
             assertThat(machine.view.clock()).isEqualTo(cluster.machine("a").view.clock());
@@ -167,12 +177,7 @@ class BriefFramesTest {
     @ValueSource(booleans = {false, true})
     void waitingFramesAreDeliveredInSeveralSteps(boolean isLarge) {
         var cluster = isLarge ? busy() : Cluster.running("a", "b", "f");
-        var late = new ArrayList<Cluster.Message>();
-        cluster.fate =
-                message ->
-                        (message.from() + message.to()).equals("bf") && late.add(message)
-                                ? List.of()
-                                : List.of(message);
+        var late = holdFromBToF(cluster);
         for (var name : isLarge ? List.of("c", "d", "b") : List.of("b")) {
             add(cluster, name, "of " + name);
             cluster.deliverAll();
@@ -215,12 +220,7 @@ class BriefFramesTest {
                                 return false;
                             }
                         };
-        var late = new ArrayList<Cluster.Message>();
-        cluster.fate =
-                message ->
-                        (message.from() + message.to()).equals("bf") && late.add(message)
-                                ? List.of()
-                                : List.of(message);
+        var late = holdFromBToF(cluster);
         for (var name : List.of("b", "a")) {
             add(cluster, name, "of " + name);
             cluster.deliverAll();

@@ -91,7 +91,7 @@ final class Turns {
     private boolean toldShort;
 
     /// Whether the latest turn has left work inside the replica.
-    private boolean hasRest;
+    private boolean wasInterrupted;
 
     Turns(Lifecycle node, Pacing pacing, Runnable onSetAside) {
         this.node = node;
@@ -209,7 +209,10 @@ final class Turns {
         var offered = addInputs(mails, inputs);
         var limit = new TurnLimit(offered, offset, node.writer.syncNanos(), System::nanoTime);
         node.strong.tick();
-        if (inputs.size() == usual && !mails.isEmpty() && !node.strong.isUrgent() && !hasRest) {
+        if (inputs.size() == usual
+                && !mails.isEmpty()
+                && !node.strong.isUrgent()
+                && !wasInterrupted) {
             return; // the mail was only for the group
         }
         turnBegan = began;
@@ -232,8 +235,8 @@ final class Turns {
         backlogged = node.mailbox.backlogged();
         limit.endMail();
         perform(actions, limit);
-        hasRest = limit.hasInterrupted();
-        if (hasRest) {
+        wasInterrupted = limit.hasInterrupted();
+        if (wasInterrupted) {
             node.mailbox.nudge();
         }
         node.gateway.endTurn();
