@@ -3,12 +3,21 @@ package io.minidote.crdt;
 import io.minidote.base.BitCursor;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.Edits.Entry;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /// The edits of one origin within one window of ranks, packed into bits. Each is written as its
@@ -166,10 +175,7 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
 
     /// A new list of the entries after a place, in ascending order.
     List<Entry> entries(Edits.Folded after) {
-        var others = new ArrayDeque<Entry>();
-        for (var each = unpacked; each != null && !after.reaches(each.entry); each = each.before) {
-            others.addFirst(each.entry);
-        }
+        var others = unpackedAfter(after);
         var entries = new ArrayList<Entry>();
         var reader = new EditBlock(origin, rank);
         var in = new BitCursor(words, reader.resume(checkpoint, after));
@@ -222,7 +228,7 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
         counter += step;
         if (in.read(1) == 1) {
             form = (int) in.readSmall();
-            offsetWidth += (int) in.readSmall();
+            offsetWidth = (int) Objects.checkIndex(offsetWidth + in.readSmall(), Long.SIZE);
         }
         var offset = in.read(offsetWidth);
         return form == UNPACKED ? null : readEdit(in, offset);
@@ -235,7 +241,7 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
             return new Edit.SetBit(offset, in.read(1) == 1);
         }
         if (kind == RANGE) {
-            var bytes = new byte[details];
+            var bytes = new byte[Objects.checkIndex(details, Long.BYTES + 1)];
             for (var i = 0; i < bytes.length; i++) {
                 bytes[i] = (byte) in.read(Byte.SIZE);
             }
@@ -245,6 +251,70 @@ final class EditBlock implements Comparable<EditBlock>, Weighed {
         return kind == SET
                 ? new Edit.SetField(field, field.wrapped(in.read(field.width())))
                 : new Edit.IncrementField(field, in.readSigned(), OVERFLOWS.get(kind - INCREMENT));
+    }
+
+    void writeImage(ImageWriter image) {
+        var out = image.item();
+        out.writeReplica(origin);
+        out.writeVarint(rank);
+        out.writeVarint(bits);
+        for (var word : words) {
+            out.writeLong(word);
+        }
+        var others = unpackedAfter(Edits.Folded.NOTHING);
+        image.count(others.size());
+        others.forEach(entry -> Edits.writeEntry(entry, image.item()));
+    }
+
+    /// The entries of a block, of which there is at least one.
+    static List<Entry> readImage(ImageReader image) {
+        var in = image.item();
+        var block = new EditBlock(in.readReplica(), in.readCounter());
+        block.bits =
+                (int)
+                        in.readVarint(
+                                Math.min(Integer.MAX_VALUE, 8L * in.remaining()),
+                                "a count of bits");
+        block.words = new long[Math.ceilDiv(block.bits, Long.SIZE)];
+        Arrays.setAll(block.words, _ -> in.readLong());
+        for (var left = image.count(); left > 0; left--) {
+            block.unpacked = new Unpacked(Edits.readEntry(image.item()), block.unpacked, 0);
+        }
+        try {
+            var entries = block.entries(Edits.Folded.NOTHING);
+            image.require(!entries.isEmpty() && block.mayHold(entries), "the edits of one block");
+            return entries;
+        } catch (IndexOutOfBoundsException
+                | IllegalArgumentException
+                | NoSuchElementException wrong) {
+            throw in.malformed(in.position(), "packed edits", wrong.toString());
+        }
+    }
+
+    /// The decoder of single entries checks their numbers.
+    private boolean mayHold(List<Entry> entries) {
+        var out = new CausalWriter();
+        var numbers = new ReplicaNumbers();
+        Entry before = null;
+        for (var entry : entries) {
+            if (!entry.dot().replica().equals(origin)
+                    || window(entry.rank()) != window()
+                    || before != null && before.compareTo(entry) >= 0) {
+                return false;
+            }
+            out.clear();
+            Edits.writeEntry(entry, out);
+            before = Edits.readEntry(new CausalReader(out.toBytes(), numbers));
+        }
+        return true;
+    }
+
+    private Deque<Entry> unpackedAfter(Edits.Folded after) {
+        var others = new ArrayDeque<Entry>();
+        for (var each = unpacked; each != null && !after.reaches(each.entry); each = each.before) {
+            others.addFirst(each.entry);
+        }
+        return others;
     }
 
     private long unpackedWeight() {

@@ -4,6 +4,8 @@ import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
 import io.minidote.crdt.Edits.Entry;
 import io.minidote.crdt.Edits.Folded;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
@@ -186,6 +188,39 @@ final class EditLog implements Iterable<Entry>, Weighed {
             entries.sort(null);
             window = entries.iterator();
         }
+    }
+
+    /// The blocks stay packed: a reader holds the whole image before it builds the log.
+    void writeImage(ImageWriter image) {
+        image.count(last == null ? 0 : blocks.size() + 1);
+        if (last != null) {
+            Edits.writeEntry(last, image.item());
+            blocks.forEach(block -> block.writeImage(image));
+        }
+    }
+
+    static EditLog readImage(ImageReader image) {
+        var count = image.count();
+        if (count == 0) {
+            return EMPTY;
+        }
+        var last = Edits.readEntry(image.item());
+        var first = last;
+        var sums = Sums.NONE.plus(last);
+        var blocks = new ArrayList<EditBlock>();
+        while (--count > 0) {
+            var entries = EditBlock.readImage(image);
+            var least = entries.getFirst();
+            var block = new EditBlock(least.dot().replica(), least.rank()).with(entries);
+            image.require(
+                    entries.getLast().compareTo(last) < 0
+                            && (blocks.isEmpty() || blocks.getLast().compareTo(block) < 0),
+                    "blocks of edits in ascending order");
+            blocks.add(block);
+            first = least.compareTo(first) < 0 ? least : first;
+            sums = sums.plus(block.sums());
+        }
+        return new EditLog(PersistentSortedSet.of(blocks), first, last, sums);
     }
 
     @Override

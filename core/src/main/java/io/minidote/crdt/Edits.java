@@ -10,10 +10,13 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.image.ImageReader;
+import io.minidote.image.ImageWriter;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -329,36 +332,49 @@ final class Edits implements Weighed {
     }
 
     /// Nearly all strings have no edits, which takes one byte.
-    ///
-    /// @param items gives the writer for each edit
-    void write(Supplier<CausalWriter> items) {
-        var out = items.get();
+    void write(CausalWriter out) {
+        write(
+                out,
+                log -> {
+                    out.writeVarint(log.size());
+                    log.forEach(entry -> writeEntry(entry, out));
+                });
+    }
+
+    private void write(CausalWriter out, Consumer<EditLog> writeLog) {
         switch (folded) {
             case Folded.Nothing() -> out.writeVarint(isEmpty() ? 0 : 1);
             case Folded.UpTo(var rank, var dot) -> {
                 out.writeVarint(rank + 2);
                 out.writeDot(dot);
-                write(settled, items);
+                writeLog.accept(settled);
             }
         }
         if (!isEmpty() || folded instanceof Folded.UpTo) {
-            write(open, items);
+            writeLog.accept(open);
         }
     }
 
-    private static void write(EditLog entries, Supplier<CausalWriter> items) {
-        items.get().writeVarint(entries.size());
-        entries.forEach(entry -> {
-            var out = items.get();
-            out.writeVarint(entry.rank);
-            out.writeDot(entry.dot);
-            Edit.write(entry.edit, out);
-            OriginTotals.writeBases(out, entry.seen, Codes.Sum.MIXED);
-        });
+    void writeImage(ImageWriter image) {
+        write(image.item(), log -> log.writeImage(image));
     }
 
-    static Edits read(Supplier<CausalReader> items) {
-        var in = items.get();
+    static void writeEntry(Entry entry, CausalWriter out) {
+        out.writeVarint(entry.rank);
+        out.writeDot(entry.dot);
+        Edit.write(entry.edit, out);
+        OriginTotals.writeBases(out, entry.seen, Codes.Sum.MIXED);
+    }
+
+    static Edits readImage(ImageReader image) {
+        return read(image.item(), _ -> EditLog.readImage(image));
+    }
+
+    static Edits read(CausalReader in) {
+        return read(in, Edits::readEntries);
+    }
+
+    private static Edits read(CausalReader in, Function<CausalReader, EditLog> readLog) {
         var kind = in.readVarint(HIGHEST_RANK + 2, "a rank");
         if (kind == 0) {
             return NONE;
@@ -366,24 +382,21 @@ final class Edits implements Weighed {
         if (kind > 1) {
             return new Edits(
                     new Folded.UpTo(kind - 2, in.readDot()),
-                    readEntries(items),
-                    readEntries(items),
+                    readLog.apply(in),
+                    readLog.apply(in),
                     EditCache.NONE);
         }
         var start = in.position();
-        var open = readEntries(items);
+        var open = readLog.apply(in);
         if (open.isEmpty()) {
             throw in.malformed(start, "at least one edit", "none");
         }
         return new Edits(Folded.NOTHING, EditLog.EMPTY, open, EditCache.NONE);
     }
 
-    private static EditLog readEntries(Supplier<CausalReader> items) {
+    private static EditLog readEntries(CausalReader in) {
         var log = EditLog.EMPTY;
-        for (var left = items.get().readVarint(Integer.MAX_VALUE, "a count of edits");
-                left > 0;
-                left--) {
-            var in = items.get();
+        for (var left = in.readVarint(Integer.MAX_VALUE, "a count of edits"); left > 0; left--) {
             var start = in.position();
             var entry = readEntry(in);
             if (!log.isEmpty() && log.last().compareTo(entry) >= 0) {
@@ -394,7 +407,7 @@ final class Edits implements Weighed {
         return log;
     }
 
-    private static Entry readEntry(CausalReader in) {
+    static Entry readEntry(CausalReader in) {
         var rank = in.readCounter();
         var dot = in.readDot();
         var edit = Edit.read(in);

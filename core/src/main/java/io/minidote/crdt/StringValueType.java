@@ -308,26 +308,26 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
     @Override
     public void writeState(StringValue state, CausalWriter out) {
         state.adjusted().write(out, CausalWriter::writeBytes, Codes.Sum.MIXED);
-        state.edits().write(() -> out);
+        state.edits().write(out);
     }
 
     @Override
     public void writeImage(StringValue state, ImageWriter image) {
         state.adjusted().write(image.item(), (_, value) -> image.bytes(value), Codes.Sum.MIXED);
-        state.edits().write(image::item);
+        state.edits().writeImage(image);
     }
 
     @Override
     public StringValue readImage(ImageReader image) {
         return new StringValue(
                 Adjusted.read(image.item(), _ -> image.bytes(), Codes.Sum.MIXED),
-                Edits.read(image::item));
+                Edits.readImage(image));
     }
 
     @Override
     public StringValue readState(CausalReader in) {
         return new StringValue(
-                Adjusted.read(in, CausalReader::readBytes, Codes.Sum.MIXED), Edits.read(() -> in));
+                Adjusted.read(in, CausalReader::readBytes, Codes.Sum.MIXED), Edits.read(in));
     }
 
     /// Nearly all strings are plain. They begin with their counter, and all others with 0.

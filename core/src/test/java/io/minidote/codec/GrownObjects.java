@@ -28,7 +28,7 @@ final class GrownObjects {
             case "set_go", "hyperloglog" -> "add a# b#~";
             case "register_mv", "register_lww" -> "assign #~";
             case "flag_ew", "flag_dw" -> "enable";
-            case "string" -> "append #~";
+            case "string" -> "append #~;set_bit 1# 1;set_range # ab";
             case "sorted_set" -> "add # a#~;increase 2 b#;increase 1 c#;remove c#";
             case "map_go" -> "update a# string assign ~;update inner set_go add #~";
             case "map_rr" ->

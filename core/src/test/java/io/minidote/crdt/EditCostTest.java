@@ -8,7 +8,9 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.codec.Images;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.state.Objects;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Random;
@@ -55,6 +57,14 @@ class EditCostTest {
             setBit(i % 2 == 0 ? A : B, i, 1_000);
         }
         assertThat(string.weight()).isLessThan(4 * 30_000);
+
+        var objects = Objects.NONE.builder();
+        objects.put(
+                new Key<>(Bytes.of("0"), Bytes.of("bits"), StringValue.TYPE),
+                Images.reloaded(StringValue.TYPE, string));
+        assertThat(Images.chunks(objects.build(), 10_000).stream().mapToInt(Bytes::length).sum())
+                .as("their image")
+                .isLessThan(4 * 30_000);
     }
 
     @Test
