@@ -68,12 +68,13 @@ public record GroupCreations(DotFun<StreamGroup> each, StreamGroup combined) imp
         return each instanceof DotFun.Entry<StreamGroup> here
                         && other.each instanceof DotFun.Entry<StreamGroup> there
                         && here.dot().equals(there.dot())
-                ? Math.min(
-                        both,
-                        8L
-                                * Extent.ELEMENT
-                                * here.value().pending().differences(there.value().pending()))
+                ? Math.min(both, 8L * Extent.ELEMENT * differences(here.value(), there.value()))
                 : both;
+    }
+
+    private static long differences(StreamGroup one, StreamGroup other) {
+        return one.pending().differences(other.pending())
+                + one.consumers().differences(other.consumers());
     }
 
     private boolean isOne() {

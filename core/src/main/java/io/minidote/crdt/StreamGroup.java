@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.function.Predicate;
 
@@ -356,19 +357,21 @@ public record StreamGroup(
                     each.id(),
                     here -> here.isEmpty() ? ofDeliveries.apply(here, each.deliveries()) : here);
         }
-        var names = consumers.builder();
-        other.consumers.forEach((name, _) -> names.put(name, DotFun.empty()));
-        var all = PersistentMap.<Bytes, DotFun<Seen>>empty().builder();
-        names.build()
-                .forEach((name, _) -> {
+        var all = consumers.builder();
+        BiConsumer<Bytes, DotFun<Seen>> combine =
+                (name, _) -> {
+                    var here = consumers.getOrDefault(name, DotFun.empty());
                     var seen =
                             ofConsumers.apply(
-                                    consumers.getOrDefault(name, DotFun.empty()),
-                                    other.consumers.getOrDefault(name, DotFun.empty()));
-                    if (!seen.isEmpty()) {
+                                    here, other.consumers.getOrDefault(name, DotFun.empty()));
+                    if (seen.isEmpty()) {
+                        all.remove(name);
+                    } else if (!seen.equals(here)) {
                         all.put(name, seen);
                     }
-                });
+                };
+        consumers.forEach(combine);
+        other.consumers.forEach(combine);
         return new StreamGroup(ofPlaces.apply(places, other.places), editor.build(), all.build());
     }
 
@@ -377,7 +380,7 @@ public record StreamGroup(
         for (var entry : other.entries()) {
             all = all.with(entry.dot(), entry.value());
         }
-        return all;
+        return all.equals(one) ? one : all; // an editor then leaves the entry alone
     }
 
     /// Combines the progress of both sides.
