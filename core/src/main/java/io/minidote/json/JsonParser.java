@@ -4,7 +4,6 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Checks JSON text (RFC 8259) and makes it compact, in one pass. It builds no tree, and begins to
@@ -75,7 +74,7 @@ final class JsonParser {
         }
         var distinct = new ByteWriter(compact.length());
         // A repeated name keeps its first place and gets its last value.
-        Texts.rewrite(new TextValue(compact), LinkedHashMap::new, distinct);
+        Texts.rewrite(new TextValue(compact), distinct);
         return JsonText.of(new TextValue(distinct.toBytes()));
     }
 

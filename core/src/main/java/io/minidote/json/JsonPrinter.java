@@ -1,8 +1,9 @@
 package io.minidote.json;
 
+import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import java.util.TreeMap;
+import java.util.ArrayList;
 
 /// Lays out compact text as the options of `JSON.GET` do.
 ///
@@ -47,8 +48,41 @@ public record JsonPrinter(Bytes indent, Bytes newline, Bytes space) {
     /// Compact text with the members of each object in the order of their names.
     public static Bytes sortMembers(Bytes text) {
         var out = new ByteWriter(text.length());
-        Texts.rewrite(new TextValue(text), TreeMap::new, out);
+        writeSorted(new TextValue(text), new ByteReader(text), out);
         return out.toBytes();
+    }
+
+    /// Only the positions of members are sorted, because an object may have a million.
+    private static void writeSorted(TextValue value, ByteReader all, ByteWriter out) {
+        var text = value.all();
+        if (!Texts.isContainer(text, value.from())) {
+            value.writeTo(out);
+            return;
+        }
+        out.writeByte(text.at(value.from()));
+        var names = new ArrayList<Integer>();
+        var at = value.from() + 1;
+        for (var each = value.children(); each.next(); at = each.value().to() + 1) {
+            if (value.kind() == JsonValue.Kind.OBJECT) {
+                names.add(at);
+            } else {
+                Texts.writeStart(at > value.from() + 1, null, out);
+                writeSorted(each.value(), all, out);
+            }
+        }
+        names.sort((one, other) ->
+                all.compare(
+                        one + 1,
+                        Texts.endOfString(text, one) - 1,
+                        other + 1,
+                        Texts.endOfString(text, other) - 1));
+        var count = 0;
+        for (var name : names) {
+            var colon = Texts.endOfString(text, name);
+            Texts.writeStart(count++ > 0, text.slice(name + 1, colon - 1), out);
+            writeSorted(TextValue.at(text, colon + 1), all, out);
+        }
+        out.writeByte(text.at(value.to() - 1));
     }
 
     private void beginLine(int depth, ByteWriter out) {

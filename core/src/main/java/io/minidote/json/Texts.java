@@ -2,8 +2,7 @@ package io.minidote.json;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import java.util.Map;
-import java.util.function.Supplier;
+import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the ends of values in compact text that is known to be valid.
@@ -127,14 +126,14 @@ public final class Texts {
         }
     }
 
-    /// Writes a value. The members of each object pass through a new map, which orders them.
-    static void rewrite(TextValue value, Supplier<Map<Bytes, TextValue>> maps, ByteWriter out) {
+    /// Writes a value without repeated names in its objects.
+    static void rewrite(TextValue value, ByteWriter out) {
         if (!isContainer(value.all(), value.from())) {
             value.writeTo(out);
             return;
         }
         var isObject = value.kind() == JsonValue.Kind.OBJECT;
-        var members = maps.get();
+        var members = new LinkedHashMap<Bytes, TextValue>();
         var count = 0;
         out.writeByte(isObject ? '{' : '[');
         for (var each = value.children(); each.next(); ) {
@@ -142,12 +141,12 @@ public final class Texts {
                 members.put(each.escapedName(), each.value());
             } else {
                 writeStart(count++ > 0, null, out);
-                rewrite(each.value(), maps, out);
+                rewrite(each.value(), out);
             }
         }
         for (var member : members.entrySet()) {
             writeStart(count++ > 0, member.getKey(), out);
-            rewrite(member.getValue(), maps, out);
+            rewrite(member.getValue(), out);
         }
         out.writeByte(isObject ? '}' : ']');
     }

@@ -138,4 +138,12 @@ class JsonTextTest {
                 .isEqualTo("{|-\"a\": [|--1,|--{}|-],|-\"b:\": []|}");
         assertThatThrownBy(() -> printer.print(text, 25)).isInstanceOf(ByteWriter.TooLong.class);
     }
+
+    @Test
+    void membersAreSortedByTheirEscapedNames() {
+        var text = "{'b':[{'z':1,'y':{}},[],'s'],'a!':null,'a':{'\\'':2,'':3}}";
+        var sorted = "{'a':{'':3,'\\'':2},'a!':null,'b':[{'y':{},'z':1},[],'s']}";
+        assertThat(JsonPrinter.sortMembers(Bytes.of(text.replace('\'', '"'))).text())
+                .isEqualTo(sorted.replace('\'', '"'));
+    }
 }
