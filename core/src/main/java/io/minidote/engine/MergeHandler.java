@@ -215,6 +215,7 @@ final class MergeHandler {
         var isFirst = ++slices == current.first;
         if (!isWanted(view, current.donor)) {
             current.merge.abandon();
+            discard(view);
             endMerge(!isFirst);
             return;
         }
@@ -253,6 +254,13 @@ final class MergeHandler {
                 && !context.delivered().covers(theirs.clock())
                 && mayTake(theirs, donor)
                 && faults.accusations.admits(theirs, donor);
+    }
+
+    private void discard(View theirs) {
+        context.stateFetcher.discard(
+                context.delivered().covers(theirs.clock())
+                        ? "its updates have arrived meanwhile"
+                        : "it does not match the present members");
     }
 
     private void endMerge(boolean dropsDraft) {
@@ -328,7 +336,7 @@ final class MergeHandler {
         if (current.isWaiting() && (!isWanted(view, current.donor) || startsOverBy(view))) {
             pause = null;
             turns.want(false);
-            context.stateFetcher.done();
+            discard(view);
         } else {
             current.advance(turns);
         }

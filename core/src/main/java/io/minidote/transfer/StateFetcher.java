@@ -486,6 +486,14 @@ public final class StateFetcher {
         retriesUntil = now;
     }
 
+    /// Ends the attempt because the complete state may not be merged.
+    public void discard(String reason) {
+        if (current != null) {
+            note("the state of %s is not merged: %s".formatted(current.donor, reason));
+        }
+        done();
+    }
+
     /// Ends the attempt because the state does not fit, and postpones the next one.
     ///
     /// @param reason with its remedy
