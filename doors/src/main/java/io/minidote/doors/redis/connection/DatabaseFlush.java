@@ -1,11 +1,14 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.PersistentMap;
+import io.minidote.budget.Claim;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.backpressure.PatientClient;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Deletion;
@@ -15,17 +18,16 @@ import io.minidote.doors.redis.pubsub.Invalidations;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Writing;
-import io.minidote.state.Objects;
 import io.minidote.state.StoredIndex;
+import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
@@ -37,7 +39,8 @@ import org.slf4j.LoggerFactory;
 /// Each part is a transaction, small enough for the writer to finish in a few milliseconds; between
 /// two parts the writer serves other requests. The keys are those of the view that is published
 /// when all earlier requests of the client are answered. Each part deletes what this replica has
-/// seen when the part begins.
+/// seen when the part begins. The view keeps deleted keys in memory, so a long flush takes a newer
+/// one when memory is short.
 ///
 /// If a database may have strong keys, the view has the newest ones, so a flush without a quorum is
 /// refused before its first part. Strong keys have parts of their own, which come first: the others
@@ -54,8 +57,11 @@ final class DatabaseFlush {
     /// A part gets no more keys when it has this weight.
     private static final long WEIGHT = 1 << 20;
 
-    /// Maximum number of objects that one part passes over.
+    /// Maximum number of keys that one part passes over.
     private static final int PASSED = 20_000;
+
+    /// The number of keys that are read from the view at a time.
+    private static final int AHEAD = 64;
 
     /// The strong keys of a bucket, or its other keys.
     private record Pass(Bytes bucket, boolean isStrong) {}
@@ -86,8 +92,19 @@ final class DatabaseFlush {
     private VectorClock session;
 
     private View view = View.EMPTY;
+
+    /// The rules of the first view, so that each key belongs to one pass.
+    private StrongKeys strong = View.EMPTY.strong();
+
     private Pass pass = new Pass(Bytes.EMPTY, false);
-    private Iterator<Objects.Entry<?, ?, ?>> objects = Collections.emptyIterator();
+
+    /// The next keys of the pass with their weights, and the place behind them; -1 at its end.
+    private final Deque<Map.Entry<Bytes, Long>> ahead = new ArrayDeque<>();
+
+    private long place = -1;
+
+    /// The weight of the deleted keys in [#view].
+    private long kept;
 
     /// The number of remaining objects, which have no reset.
     private int left;
@@ -146,8 +163,9 @@ final class DatabaseFlush {
                     reply.accept(response);
                 };
         view = client.view();
+        strong = view.strong();
         buckets.stream()
-                .filter(view.strong()::coversAny)
+                .filter(strong::coversAny)
                 .forEach(bucket -> passes.add(new Pass(bucket, true)));
         buckets.forEach(bucket -> passes.add(new Pass(bucket, false)));
         next();
@@ -162,7 +180,7 @@ final class DatabaseFlush {
         var part = part();
         if (!part.isEmpty()) {
             ask(part, this::next);
-        } else if (objects.hasNext() || !passes.isEmpty()) {
+        } else if (!ahead.isEmpty() || place >= 0 || !passes.isEmpty()) {
             soon(this::next);
         } else if (view.objects().size(StoredIndex.BUCKET) > 0) {
             ask(this::dropIndexes, this::finish);
@@ -192,25 +210,42 @@ final class DatabaseFlush {
         var weight = 0L;
         var passed = 0;
         while (keys.size() < KEYS && weight < WEIGHT && passed < PASSED) {
-            if (objects.hasNext()) {
-                var object = objects.next();
-                var key = object.key().key();
-                if (view.strong().covers(pass.bucket(), key) != pass.isStrong()) {
+            if (!ahead.isEmpty()) {
+                var next = ahead.remove();
+                if (strong.covers(pass.bucket(), next.getKey()) == pass.isStrong()) {
+                    keys.add(next.getKey());
+                    weight += next.getValue();
+                } else {
                     passed++;
-                    continue;
                 }
-                weight += object.state().weight();
-                if (keys.isEmpty() || !keys.getLast().equals(key)) {
-                    keys.add(key);
-                }
+            } else if (place >= 0) {
+                readAhead();
             } else if (keys.isEmpty() && !passes.isEmpty()) {
                 pass = passes.remove();
-                objects = view.objects().entries(pass.bucket()).iterator();
+                place = PersistentMap.START;
             } else {
                 break;
             }
         }
+        kept += weight;
         return keys;
+    }
+
+    private void readAhead() {
+        var budget = FreeHeap.budget();
+        if (kept > budget.size() / 32 && budget.free(Claim.BACKGROUND) < budget.size() / 2) {
+            var newest = client.view(); // empty during a merge in place
+            view = newest.objects().size(pass.bucket()) > 0 ? newest : view;
+            kept = 0;
+        }
+        var next =
+                view.objects()
+                        .walk(
+                                pass.bucket(),
+                                place,
+                                AHEAD,
+                                (key, slot) -> ahead.add(Map.entry(key, slot.weight(key))));
+        place = next == PersistentMap.START ? -1 : next;
     }
 
     private void ask(List<Bytes> keys, Runnable then) {
