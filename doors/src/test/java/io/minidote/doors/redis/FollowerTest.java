@@ -2,6 +2,8 @@ package io.minidote.doors.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.budget.MemoryBudget;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
@@ -417,5 +419,27 @@ return all
         assertThat(info(a, "connected_followers")).isEqualTo("1");
         door.endFollowers("a test");
         awaitInfo(a, "connected_followers", "0"::equals);
+    }
+
+    /// A list of all removed elements could exceed the heap.
+    @Test
+    void keysWithLargeTrimsAreReplaced() throws IOException {
+        repeat(3_000, "'XADD', 'x', i, 'f', 'v'");
+        repeat(3_000, "'RPUSH', 'list', i");
+        a.ask("XGROUP", "CREATE", "x", "g", "0");
+        a.ask("XREADGROUP", "GROUP", "g", "c", "COUNT", "1500", "STREAMS", "x", ">");
+        follow(Program.VALKEY);
+        catchUp();
+        var usual = FreeHeap.budget();
+        FreeHeap.use(new MemoryBudget(2 << 20, () -> 0, () -> {}));
+        try {
+            a.ask("XTRIM", "x", "MAXLEN", "1800");
+            a.ask("LTRIM", "list", "1200", "-1");
+            catchUp();
+        } finally {
+            FreeHeap.use(usual);
+        }
+        assertSameData();
+        assertThat(redis.ask("INFO", "commandstats")).contains("cmdstat_unlink:calls=2,");
     }
 }

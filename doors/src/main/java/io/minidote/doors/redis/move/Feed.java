@@ -88,10 +88,18 @@ final class Feed implements AutoCloseable {
     private long sentKeys;
 
     /// @param limit the maximum memory for the names of changed keys
-    Feed(ReplicaAccess replica, Plan plan, long limit) {
+    /// @param onLost runs on the writer's thread when changes are [#lost]
+    Feed(ReplicaAccess replica, Plan plan, long limit, Runnable onLost) {
         this.replica = replica;
         this.plan = plan;
-        changes = new KeyChanges(replica, limit, why -> lost = why);
+        changes =
+                new KeyChanges(
+                        replica,
+                        limit,
+                        why -> {
+                            lost = why;
+                            onLost.run();
+                        });
     }
 
     /// The reason why it has missed changes; empty if it has not.
@@ -229,7 +237,8 @@ final class Feed implements AutoCloseable {
         }
         var size = MovedKeys.size(changes.view(), at);
         if (size > 0 && large.contains(at)) {
-            var commands = changes.commands(at, Math.max(LARGE, size / 2));
+            var most = Math.min(size / 2, FreeHeap.budget().size() / 64);
+            var commands = changes.commands(at, Math.max(LARGE, most));
             if (commands.isPresent()) {
                 var due = MovedKeys.due(changes.before(), at);
                 return commands.get().stream()

@@ -57,6 +57,9 @@ final class Mover {
     private @Nullable Feed feed;
     private long usedAt;
 
+    /// The reason why the latest feed was lost, until the next one begins.
+    private String lost = "";
+
     Mover(DoorContext door) {
         replica = door.replica();
         replies = new Replies(replica);
@@ -253,11 +256,18 @@ final class Mover {
         if (feed != null && !feed.plan.move().equals(plan.move()) && isInUse()) {
             return Answer.error("another minidote import follows this database");
         }
+        dropLost();
         var own = feed;
-        var ended = own == null ? "" : own.lost();
-        if (own == null || !ended.isEmpty() || !own.plan.equals(plan)) {
+        var ended = lost;
+        if (own == null || !own.plan.equals(plan)) {
             drop();
-            own = feed = new Feed(replica, plan, limit);
+            own =
+                    feed =
+                            new Feed(
+                                    replica,
+                                    plan,
+                                    limit,
+                                    () -> ForkJoinPool.commonPool().execute(this::dropLost));
             endAfterBreak(own, LONGEST_BREAK.toNanos());
         }
         usedAt = System.nanoTime();
@@ -314,7 +324,17 @@ final class Mover {
         }
     }
 
+    /// A feed holds views, and a merge in place needs their memory.
+    private synchronized void dropLost() {
+        var why = feed == null ? "" : feed.lost();
+        if (!why.isEmpty()) {
+            drop();
+            lost = why;
+        }
+    }
+
     private synchronized Answer drop() {
+        lost = "";
         if (feed != null) {
             feed.close();
             feed = null;

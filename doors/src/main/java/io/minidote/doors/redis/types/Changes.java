@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StreamId;
+import io.minidote.doors.heap.FreeHeap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -101,5 +102,10 @@ public final class Changes {
         isWhole = true;
         spots.clear();
         weight = 0;
+    }
+
+    /// The number of elements that a difference may list. With more the key is replaced.
+    static long mostElements() {
+        return FreeHeap.budget().size() >> 11;
     }
 }

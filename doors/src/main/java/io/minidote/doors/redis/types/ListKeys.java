@@ -8,7 +8,9 @@ import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Sequence.Effect;
 import java.util.Arrays;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /// Lists. The elements that no effect names are the same in two states, and in the same order.
 /// Redis removes and inserts only by value, so a follower gets a marker at the index first.
@@ -62,6 +64,9 @@ public final class ListKeys extends RedisType<Sequence, Sequence.Operation, Effe
     public boolean writeDifference(Sequence old, Sequence list, Changes changes, KeyCommands out) {
         var removed = indexes(old, list, changes);
         var added = indexes(list, list, changes);
+        if (removed == null || added == null) {
+            return false;
+        }
         var kept = old.size() - removed.length;
         if (kept == 0 || kept != list.size() - added.length) {
             return false;
@@ -77,15 +82,23 @@ public final class ListKeys extends RedisType<Sequence, Sequence.Operation, Effe
         return true;
     }
 
-    private static long[] indexes(Sequence list, Sequence newest, Changes changes) {
-        var indexes = LongStream.builder();
+    /// Null if they are too many.
+    private static long @Nullable [] indexes(Sequence list, Sequence newest, Changes changes) {
+        var found = LongStream.builder();
+        var room = new long[] {Changes.mostElements()};
+        LongConsumer indexes =
+                index -> {
+                    if (--room[0] >= 0) {
+                        found.add(index);
+                    }
+                };
         for (var each : changes.all(Changes.ListEffect.class)) {
             list.indexesOf(each.effect(), each.dot(), indexes);
             if (each.effect() instanceof Effect.DeleteRanges(var ranges)) {
                 ranges.forEach(range -> list.indexesRemoved(range, newest, indexes));
             }
         }
-        return indexes.build().sorted().distinct().toArray();
+        return room[0] < 0 ? null : found.build().sorted().distinct().toArray();
     }
 
     private static void remove(long[] indexes, long size, KeyCommands out) {

@@ -5,6 +5,7 @@ import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.types.Changes.GroupConsumer;
 import io.minidote.doors.redis.types.Changes.PendingEntry;
 import java.util.ArrayDeque;
@@ -40,6 +41,9 @@ public final class StreamDifference {
 
     private final Set<GroupConsumer> consumers = new HashSet<>();
 
+    /// The groups in which any pending entry may differ.
+    private final Set<Bytes> wholeGroups = new TreeSet<>();
+
     /// The ids of the entries to delete at the end. That includes deleted entries which become
     /// pending: Redis claims only entries that it has.
     private final NavigableSet<StreamId> deleted = new TreeSet<>();
@@ -55,6 +59,9 @@ public final class StreamDifference {
 
     /// @return false if the stream must be replaced
     boolean write(Changes changes) {
+        if (isTrimmedMuch(changes)) {
+            return false;
+        }
         findGroupChanges(changes);
         var first = findEntryChanges(changes);
         if (!old.exists()) {
@@ -112,17 +119,40 @@ public final class StreamDifference {
                                 .map(Changes.Group::group)
                                 .toList()
                         : StreamProducers.otherGroups(stream);
-        for (var name : whole) {
+        whole.stream().filter(stream::hasGroup).forEach(wholeGroups::add);
+        for (var name : wholeGroups) {
             for (var group :
                     Stream.of(old, stream).flatMap(each -> each.group(name).stream()).toList()) {
-                group.pendingFrom(StreamId.ZERO)
-                        .forEach(each -> pending.add(new PendingEntry(name, each.id())));
                 group.consumerNames().forEach(each -> consumers.add(new GroupConsumer(name, each)));
             }
         }
-        pending.removeIf(each ->
-                !stream.hasGroup(each.group())
-                        || delivery(old, each).equals(delivery(stream, each)));
+        pending.removeIf(
+                each -> !stream.hasGroup(each.group()) || wholeGroups.contains(each.group()));
+    }
+
+    /// The pending entries that differ. Those of whole groups are read on demand.
+    private Stream<PendingEntry> changedPending() {
+        var gone = inWholeGroups(old).filter(each -> delivery(stream, each).isEmpty());
+        return Stream.concat(pending.stream(), Stream.concat(inWholeGroups(stream), gone))
+                .filter(each -> !delivery(old, each).equals(delivery(stream, each)));
+    }
+
+    private Stream<PendingEntry> inWholeGroups(EntryStream state) {
+        return wholeGroups.stream()
+                .filter(state::hasGroup)
+                .mapMulti((name, found) -> {
+                    for (var each : state.group(name).orElseThrow().pendingFrom(StreamId.ZERO)) {
+                        found.accept(new PendingEntry(name, each.id()));
+                    }
+                });
+    }
+
+    private boolean isTrimmedMuch(Changes changes) {
+        var count = new long[1];
+        if (old.size() > Changes.mostElements()) {
+            RdbStreamWriter.forEach(old, StreamId.ZERO, changes.trimmed(), _ -> count[0]++);
+        }
+        return count[0] > Changes.mostElements();
     }
 
     private static Optional<StreamGroup.Delivery> delivery(EntryStream stream, PendingEntry entry) {
@@ -153,13 +183,17 @@ public final class StreamDifference {
         changes.all(Changes.Entry.class).forEach(entry -> compare.accept(entry.id()));
         RdbStreamWriter.forEach(
                 old, StreamId.ZERO, changes.trimmed(), entry -> compare.accept(entry.id()));
-        for (var each : pending) {
-            var id = each.id();
-            if (delivery(stream, each).isPresent() && !stream.contains(id) && !old.contains(id)) {
-                added.add(id);
-                deleted.add(id);
-            }
-        }
+        changedPending()
+                .forEach(each -> {
+                    var id = each.id();
+                    if (delivery(stream, each).isPresent()
+                            && !stream.contains(id)
+                            && !old.contains(id)) {
+                        added.add(id);
+                        deleted.add(id);
+                        FreeHeap.toGrow(deleted.size());
+                    }
+                });
         return added.stream().findFirst();
     }
 
@@ -203,7 +237,7 @@ public final class StreamDifference {
                 writePlace(was.isEmpty() ? "CREATE" : "SETID", name, is);
             }
         }
-        pending.forEach(this::writePending);
+        changedPending().forEach(this::writePending);
         for (var each : consumers) {
             var group = stream.group(each.group());
             if (group.isPresent()) {
