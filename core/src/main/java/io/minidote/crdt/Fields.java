@@ -126,8 +126,8 @@ record Fields(
     }
 
     /// The first of the expired strings whose lives all members know.
-    List<Bytes> over(long millis, VectorClock stable, int most) {
-        return dues.over(millis, most, name -> lives(name).isStable(stable));
+    Stream<Bytes> over(long millis, VectorClock stable, int most) {
+        return dues.over(millis).limit(most).filter(name -> lives(name).isStable(stable));
     }
 
     // --- operations and effects

@@ -25,6 +25,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// A map of objects of any type that can be reset, including maps. Removing a field resets the
 /// object in it.
@@ -207,12 +208,17 @@ public record RecursiveResetMap(Fields fields)
     ///
     /// @param millis since 1970
     public List<Bytes> over(long millis, VectorClock stable, int most) {
-        return fields.over(millis, stable, most);
+        return fields.over(millis, stable, Math.max(0, most)).toList();
     }
 
     /// All such strings that meet a condition.
     public List<Bytes> over(long millis, VectorClock stable, Predicate<Bytes> condition) {
-        return fields.over(millis, stable, Integer.MAX_VALUE).stream().filter(condition).toList();
+        return over(millis, stable).filter(condition).toList();
+    }
+
+    /// All such strings, which are read on demand.
+    public Stream<Bytes> over(long millis, VectorClock stable) {
+        return fields.over(millis, stable, Integer.MAX_VALUE);
     }
 
     @Override

@@ -2,13 +2,12 @@ package io.minidote.crdt.entries;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
+import io.minidote.base.TreeEntry;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.OptionalLong;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Expiry times of the fields of a map, in order, so that expired fields are counted and found
 /// without visiting the others. Fields without an expiry are absent.
@@ -77,17 +76,10 @@ public record FieldExpiryIndex(ByteTree dues, long hidden) implements Weighed {
         return over == dues.size() ? OptionalLong.empty() : OptionalLong.of(dues.at(over).order());
     }
 
-    /// Those of the first `most` expired fields that meet a condition.
-    public List<Bytes> over(long millis, int most, Predicate<Bytes> condition) {
-        var over = new ArrayList<Bytes>();
-        var end = Math.min(most, count(millis));
-        for (var at = dues.at(0); at.rank() < end; at.next()) {
-            var name = at.name();
-            if (condition.test(name)) {
-                over.add(name);
-            }
-        }
-        return over;
+    /// The expired fields, the earliest first. They are read on demand.
+    public Stream<Bytes> over(long millis) {
+        var names = dues.iterator(TreeEntry::name);
+        return Stream.generate(names::next).limit(count(millis));
     }
 
     /// See `DataType.writeKept`.

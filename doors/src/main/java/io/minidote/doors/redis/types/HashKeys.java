@@ -135,7 +135,8 @@ public final class HashKeys
             RecursiveResetMap old, RecursiveResetMap hash, Changes changes, KeyCommands out) {
         var view = out.view();
         changes.names().forEach(name -> field(hash, name, out));
-        old.over(view.time().millis(), view.clock(), name -> string(old, name).exists())
+        old.over(view.time().millis(), view.clock())
+                .filter(name -> string(old, name).exists())
                 .forEach(name -> field(hash, name, out));
         return true;
     }
