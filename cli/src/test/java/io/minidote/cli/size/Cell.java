@@ -214,12 +214,20 @@ record Cell(Operation operation, Victim victim) {
     private void merge(FullNode full) throws Exception {
         var transfers = transfers(full);
         full.node.call("MINIDOTE.ADMIN", "cut", full.peer.place.name());
-        diverge(full, full.node, 2);
-        diverge(full, full.peer, 3);
+        var here = diverge(full, full.node, 2);
+        var there = diverge(full, full.peer, 3);
         var before = full.peer.stateBytes();
         full.node.probe("MINIDOTE.ADMIN", "heal", "all", "--timeout", "1ms");
         awaitTransfer(full, before);
         assertThat(transfers(full)).as("state transfers").isGreaterThan(transfers);
+        for (var member : List.of(full.node, full.peer)) {
+            try (var connection = member.connect()) {
+                connection.call("SELECT", "1");
+                assertThat(connection.call("EXISTS", here, there).number())
+                        .as("the writes of both sides")
+                        .isEqualTo(2);
+            }
+        }
     }
 
     private static long transfers(FullNode full) throws IOException {
@@ -230,9 +238,13 @@ record Cell(Operation operation, Victim victim) {
     }
 
     /// Changes a key of each shape, and then lets the log of these changes go.
-    private static void diverge(FullNode full, SmallNode at, int number) throws Exception {
+    ///
+    /// @return a new key in database 1
+    private static String diverge(FullNode full, SmallNode at, int number) throws Exception {
         var value = full.shorterValue();
         FullNode.assign(at, "room", value);
+        var key = "side" + value.length();
+        FullNode.assign(at, key, "");
         for (var first : full.firsts) {
             var change =
                     first.shape().type().hasJsonValues()
@@ -250,6 +262,7 @@ record Cell(Operation operation, Victim victim) {
             FullNode.assign(at, "room", value);
             at.call("SAVE");
         }
+        return key;
     }
 
     /// Types without a reset are emptied as a restore does it.

@@ -89,7 +89,7 @@ class SizeMatrixTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    @DisabledIfSystemProperty(named = CELLS, matches = ".+")
     void backupOfOneStreamRestores() throws Exception {
         backUp(EntryStream.TYPE);
     }
