@@ -97,6 +97,22 @@ class MemoryBudgetTest {
         assertWithinBudget();
     }
 
+    /// Each key leaves metadata until it is stable, and all of it together exceeds the heap.
+    @Test
+    void replayDropsStableMetadata() throws Exception {
+        var script =
+                "for i = ARGV[1], ARGV[1] + 999 do redis.call('PFADD', 'k' .. i, 'visitor') end";
+        try (var client = connect()) {
+            for (var first = 0; first < 800_000; first += 1_000) {
+                client.eval(script, 0, "" + first);
+            }
+        }
+        kill();
+        start();
+        assertThat(node.probe("DBSIZE")).isEqualTo(new Reply.Number(800_000));
+        assertWithinBudget();
+    }
+
     /// The first values lie in tables, and the later ones in the heap.
     @Test
     void freedMemoryServesOtherSizes() throws Exception {
@@ -319,6 +335,70 @@ class MemoryBudgetTest {
         } finally {
             peer.kill();
         }
+    }
+
+    /// The first node's writes don't fit beside the peer's, but it has deleted them.
+    @Test
+    void healedNodesPassWritesThatWereDeleted() throws Exception {
+        var peer = joinedPeer();
+        try (var client = connect()) {
+            peer.probe("MINIDOTE.ADMIN", "cut", "n1").orFail();
+            var value = "v".repeat(100_000);
+            write(1_150, value, 1);
+            client.flushDB();
+            for (var key = 0; key < 600; key++) {
+                peer.probe("SET", "b" + key, value).orFail();
+            }
+            heal(peer);
+            await().atMost(PATIENCE).until(() -> client.dbSize() == 601);
+            assertThat(peer.probe("DBSIZE")).isEqualTo(new Reply.Number(601));
+            assertWithinBudget(peer);
+            assertWithinBudget();
+        } finally {
+            peer.kill();
+        }
+    }
+
+    @Test
+    void anAbandonedMoveKeepsNoDataDuringAMergeInPlace() throws Exception {
+        write(140, "a".repeat(600_000), 2);
+        var peer = joinedPeer();
+        try (var client = connect()) {
+            peer.probe("MINIDOTE.MOVE", "NEXT", "move", "1000000", "16383", "", "0", "0").orFail();
+            peer.probe("MINIDOTE.ADMIN", "cut", "n1").orFail();
+            for (var letter : List.of("b", "c", "d")) {
+                write(140, letter.repeat(600_000), 2);
+                client.save();
+            }
+            heal(peer);
+            assertThat(peer.place().log())
+                    .content()
+                    .contains("in place,")
+                    .doesNotContain("a reader still holds");
+            assertWithinBudget(peer);
+        } finally {
+            peer.kill();
+        }
+    }
+
+    private NodeProcess joinedPeer() throws Exception {
+        var peer =
+                start(
+                        place("n2"),
+                        "--test-faults=true",
+                        "--join",
+                        "127.0.0.1:" + node.place().peerPort());
+        peer.awaitServing(PATIENCE);
+        return peer;
+    }
+
+    /// Returns when the peer has all writes of the first node.
+    private void heal(NodeProcess peer) {
+        node.probe("SET", "healed", "yes").orFail();
+        peer.probe("MINIDOTE.ADMIN", "heal", "all", "--timeout", "1ms");
+        await().atMost(PATIENCE)
+                .failFast(() -> !peer.isAlive())
+                .until(() -> peer.probe("GET", "healed").equals(new Reply.Text("yes")));
     }
 
     /// The copy takes minutes. The donor must neither wait for it, nor keep the new values for it.

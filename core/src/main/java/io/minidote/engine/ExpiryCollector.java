@@ -19,6 +19,7 @@ import io.minidote.execution.NewNames;
 import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
+import io.minidote.state.StablePoint;
 import io.minidote.state.View;
 import io.minidote.strong.ExpiredKeys;
 import io.minidote.strong.GroupTime;
@@ -34,7 +35,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /// Removes expired content, once no replica can extend its life.
 ///
@@ -152,7 +155,7 @@ final class ExpiryCollector implements ExpiredKeys {
         eventsAtTick = events;
         if (!context.steadyTime.isBefore(nextSpan)) {
             beginSpan();
-            island().ifPresent(this::forgetUndone);
+            island().ifPresent(island -> forgetUndone(island.group(), island.stable()));
             context.state
                     .strong()
                     .group()
@@ -315,14 +318,17 @@ final class ExpiryCollector implements ExpiredKeys {
         for (var location : index().maps().upTo(time, most - expired.size())) {
             var map = context.state.get(location.map());
             var isNew = names.isNew(NewNames.name(location), known);
-            var fields =
-                    map.over(
-                            time,
-                            island.stable(),
-                            field -> isNew || names.isNew(NewNames.field(location, field), known));
-            var ended = fields.stream().filter(field -> end(map, field) <= time).toList();
+            Supplier<Stream<Bytes>> fields =
+                    () ->
+                            map.over(time, island.stable())
+                                    .filter(field ->
+                                            isNew
+                                                    || names.isNew(
+                                                            NewNames.field(location, field),
+                                                            known));
+            var ended = fields.get().filter(field -> end(map, field) <= time).limit(most).toList();
             if (ended.isEmpty()) {
-                var ends = fields.stream().mapToLong(field -> end(map, field));
+                var ends = fields.get().mapToLong(field -> end(map, field));
                 LongStream.concat(ends, map.dueAfter(time).stream())
                         .min()
                         .ifPresentOrElse(
@@ -398,11 +404,20 @@ final class ExpiryCollector implements ExpiredKeys {
 
     /// The undone totals of counters need not wait for silent members: no member can add to the
     /// totals of another.
-    private void forgetUndone(Stability.Island island) {
-        var from = island.group().equals(forgottenBy) ? forgotten : VectorClock.EMPTY;
-        context.changed |= context.state.forgetUndone(island.group(), from, island.stable());
-        forgotten = island.stable();
-        forgottenBy = island.group();
+    void forgetUndone(SortedSet<ReplicaId> group, VectorClock known) {
+        var from = group.equals(forgottenBy) ? forgotten : VectorClock.EMPTY;
+        context.changed |= context.state.forgetUndone(group, from, known);
+        forgotten = known;
+        forgottenBy = group;
+    }
+
+    StablePoint stablePoint() {
+        return new StablePoint(
+                context.outbox.appended(),
+                context.delivered(),
+                context.stability.stable(),
+                forgottenBy,
+                forgotten);
     }
 
     private Optional<Stability.Island> island() {

@@ -26,6 +26,7 @@ import io.minidote.replica.Status;
 import io.minidote.replica.StepLimit;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
+import io.minidote.state.StablePoint;
 import io.minidote.transaction.Transaction;
 import io.minidote.watch.ViewChanges;
 import java.time.Duration;
@@ -182,6 +183,26 @@ public final class Replica {
         }
         context.outbox.replayed();
         context.count(tagged.payload());
+    }
+
+    /// The stability after the latest step, for [#restore] in a later replay.
+    public StablePoint stablePoint() {
+        return expiryCollector.stablePoint();
+    }
+
+    /// Drops the metadata that was stable at the place which the replay has reached. A point with
+    /// another clock is ignored.
+    ///
+    /// @param betweenSteps runs between the steps of a long sweep
+    public void restore(StablePoint point, Runnable betweenSteps) {
+        if (point.delivered().equals(context.delivered())) {
+            context.stability.merge(point.stable());
+            context.state.newNames().begin(point.delivered());
+            while (context.state.stabilizeReplayed(context.stability.stable())) {
+                betweenSteps.run();
+            }
+            expiryCollector.forgetUndone(point.group(), point.knownInGroup());
+        }
     }
 
     /// The number of elements that all replayed and logged transactions have changed.

@@ -126,6 +126,18 @@ final class Stabilizer {
         sweepBacklog(state, stable);
     }
 
+    /// One step of the sweep of all keys in a replay.
+    ///
+    /// @return whether it needs another step
+    boolean catchUp(WorkingState state, VectorClock stable) {
+        hasDropped = false;
+        postponed.addAll(latest);
+        latest = new ArrayList<>();
+        var waiting = postponed.size();
+        sweepBacklog(state, stable);
+        return !isIdle() && (hasDropped || postponed.size() != waiting);
+    }
+
     /// Continues with the postponed keys, and then with the filed ones that are due.
     private void sweepBacklog(WorkingState state, VectorClock stable) {
         var quota = slice();

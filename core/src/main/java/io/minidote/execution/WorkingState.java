@@ -565,6 +565,14 @@ public final class WorkingState implements BaseState {
         return hasDropped;
     }
 
+    /// Drops a share of it in a replay, and returns whether more is due.
+    public boolean stabilizeReplayed(VectorClock stable) {
+        newNames.forget(stable);
+        var hasMore = stabilizer.catchUp(this, stable);
+        newNames.endTransaction();
+        return hasMore;
+    }
+
     /// Whether the passing of time makes more of it due.
     public boolean awaitsSweep() {
         return !stabilizer.isIdle();

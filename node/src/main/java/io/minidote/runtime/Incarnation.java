@@ -8,6 +8,7 @@ import io.minidote.storage.CorruptFile;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Progress;
 import io.minidote.storage.Snapshots;
+import io.minidote.storage.StablePoints;
 import io.minidote.storage.StoredSnapshot;
 import io.minidote.store.Layout;
 import java.io.IOException;
@@ -28,13 +29,21 @@ import java.util.function.Consumer;
 /// @param number counts the incarnations of a process, from 1
 /// @param replayedBytes the size of the log behind the newest snapshot
 public record Incarnation(
-        int number, Replica replica, OperationLog log, Snapshots snapshots, long replayedBytes) {
+        int number,
+        Replica replica,
+        OperationLog log,
+        StablePoints points,
+        Snapshots snapshots,
+        long replayedBytes) {
 
     private static final Layout LAYOUT =
             Layout.OUTSIDE.taking(new ChunkReserve()).telling(OldVersions::collect);
 
     /// A variable or system property by which tests choose the [strict][Layout#strict] layout.
     private static final String STRICT = "POISON_FREED_MEMORY";
+
+    /// A file of this size has the points of about twenty million changes at three replicas.
+    private static final int POINTS_BYTES = 256 << 10;
 
     private static final SecureRandom RANDOM = new SecureRandom();
     private static final Duration QUIET = Duration.ofSeconds(2);
@@ -83,6 +92,7 @@ public record Incarnation(
             Consumer<String> note)
             throws IOException {
         var settings = options.replica().apply(nonZero());
+        var points = StablePoints.read(storage.log());
         // The replica builds its indexes while this thread checks the log before the snapshot.
         var replay =
                 CompletableFuture.supplyAsync(() ->
@@ -93,7 +103,8 @@ public record Incarnation(
                                                 ? settings
                                                 : settings.afterStartingOver(),
                                         saved),
-                                saved.heads(),
+                                saved,
+                                points,
                                 storage.log().path("")));
         var log =
                 OperationLog.open(
@@ -106,7 +117,12 @@ public record Incarnation(
                         new Notes("replaying the log", note));
         snapshots.deleteBefore(OperationLog.replayableFrom(storage.log()));
         return new Incarnation(
-                number, replay.join().replica(), log, snapshots, replay.join().bytes());
+                number,
+                replay.join().replica(),
+                log,
+                StablePoints.open(storage.log(), log.appended(), POINTS_BYTES),
+                snapshots,
+                replay.join().bytes());
     }
 
     private static Layout layout() {
@@ -122,6 +138,7 @@ public record Incarnation(
                 new Replica(
                         storage.replica(), options.replica().apply(nonZero()), SavedState.NOTHING),
                 log,
+                points,
                 snapshots,
                 0);
     }

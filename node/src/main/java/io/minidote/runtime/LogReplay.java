@@ -8,6 +8,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import io.minidote.engine.Replica;
 import io.minidote.state.Objects;
+import io.minidote.state.SavedState;
+import io.minidote.state.StablePoint;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.OperationLog;
 import io.minidote.store.Tables;
@@ -48,6 +50,8 @@ final class LogReplay implements Consumer<Frame> {
 
     private final Deque<CompletableFuture<Void>> applied = new ArrayDeque<>();
     private List<Tagged<Transaction>> batch = new ArrayList<>(BATCH);
+    private final Map<Long, StablePoint> points;
+    private long frames;
     private int changes;
     private long bytes;
     private long batchBytes;
@@ -60,11 +64,14 @@ final class LogReplay implements Consumer<Frame> {
     /// Bytes of the frames that were applied since old versions were dropped.
     private long sinceDrop;
 
-    /// @param heads the ends of the origins' streams in the snapshot that the replica was made from
+    /// @param start the snapshot that the replica was made from
+    /// @param points by their number of frames
     /// @param log its path, for messages
-    LogReplay(Replica replica, Map<ReplicaId, Head> heads, String log) {
+    LogReplay(Replica replica, SavedState start, Map<Long, StablePoint> points, String log) {
         this.replica = replica;
-        this.heads = new HashMap<>(heads);
+        heads = new HashMap<>(start.heads());
+        frames = start.appends();
+        this.points = points;
         this.log = log;
         saved = replica.recovered();
         tables = saved.tables();
@@ -98,7 +105,11 @@ final class LogReplay implements Consumer<Frame> {
         }
         bytes += OperationLog.cost(frame);
         batchBytes += frame.bytes().length();
-        if (Math.max(batch.size(), changes) >= BATCH || batchBytes >= BATCH_BYTES) {
+        var point = points.get(++frames);
+        if (point != null) {
+            apply();
+            submit(() -> replica.restore(point, this::dropOldVersions));
+        } else if (Math.max(batch.size(), changes) >= BATCH || batchBytes >= BATCH_BYTES) {
             apply();
         }
     }
@@ -109,26 +120,34 @@ final class LogReplay implements Consumer<Frame> {
         batchBytes = 0;
         batch = new ArrayList<>(BATCH);
         changes = 0;
-        applied.add(applied.getLast().thenRunAsync(() -> replay(next, length)));
-        if (applied.size() > AHEAD) {
-            await(applied.remove());
-        }
+        submit(() -> replay(next, length));
         if (length > AHEAD * BATCH_BYTES) {
             await(applied.getLast());
         }
     }
 
-    /// No client reads during a replay, so replaced values need not wait for the garbage collector.
+    private void submit(Runnable work) {
+        applied.add(applied.getLast().thenRunAsync(work));
+        if (applied.size() > AHEAD) {
+            await(applied.remove());
+        }
+    }
+
     private void replay(List<Tagged<Transaction>> next, long length) {
         replica.replay(next);
         sinceDrop += length;
         if (sinceDrop >= BATCH_BYTES || tables.oldBytes() >= OLD_BYTES) {
-            sinceDrop = 0;
-            if (replica.recovered() != saved && saved != Objects.NONE) {
-                saved.takeBack("the log has newer data");
-            }
-            tables.dropOldVersions();
+            dropOldVersions();
         }
+    }
+
+    /// No client reads during a replay, so replaced values need not wait for the garbage collector.
+    private void dropOldVersions() {
+        sinceDrop = 0;
+        if (replica.recovered() != saved && saved != Objects.NONE) {
+            saved.takeBack("the log has newer data");
+        }
+        tables.dropOldVersions();
     }
 
     /// Returns when all frames so far have been applied.

@@ -39,6 +39,9 @@ public final class LogWriter {
     /// The log grows quickly if it fills a segment within this number of looks.
     private static final int QUICK_GROWTH = 128;
 
+    /// The changes between two stable points. A KiB of the log counts as one more.
+    private static final int POINT_EVERY = 8_192;
+
     private final RuntimeOptions options;
     private final SteadyClock clock;
     private final Archive archive;
@@ -83,6 +86,8 @@ public final class LogWriter {
 
     /// The bytes that had been appended when a turn last measured the disk.
     private long measuredAt;
+
+    private long changesAtPoint;
 
     /// @param current the node's current incarnation
     /// @param failed stops the node after a failed write, unless the incarnation has ended
@@ -203,6 +208,16 @@ public final class LogWriter {
         appendedBytes.addAndGet(bytes);
     }
 
+    /// Writes the replica's stable point, if one is due. The log must have all its frames.
+    void noteStability() throws IOException {
+        var incarnation = current.get();
+        var changes = incarnation.replica().changedElements() + (appendedBytes.get() >> 10);
+        if (Math.abs(changes - changesAtPoint) >= POINT_EVERY) { // each incarnation counts anew
+            changesAtPoint = changes;
+            incarnation.points().add(incarnation.replica().stablePoint());
+        }
+    }
+
     /// Lets the housekeeping make room for a peer's state of about this size.
     void expectState(long bytes) {
         var incarnation = current.get();
@@ -225,9 +240,7 @@ public final class LogWriter {
                         PRUNE_EVERY.toMillis(),
                         PRUNE_EVERY.toMillis(),
                         TimeUnit.MILLISECONDS);
-        if (options.sync() == SyncMode.EVERYSEC) {
-            var _ = housekeeping.scheduleWithFixedDelay(this::syncNow, 1, 1, TimeUnit.SECONDS);
-        }
+        var _ = housekeeping.scheduleWithFixedDelay(this::syncNow, 1, 1, TimeUnit.SECONDS);
     }
 
     private void lookAfterSpare() {
@@ -316,7 +329,12 @@ public final class LogWriter {
     private void syncNow() {
         var incarnation = current.get();
         try {
-            sync(incarnation);
+            if (options.sync() == SyncMode.EVERYSEC) {
+                sync(incarnation);
+            }
+            if (always || options.sync() == SyncMode.EVERYSEC) {
+                incarnation.points().sync();
+            }
         } catch (IOException | RuntimeException broken) {
             failed.accept(incarnation, broken);
         }

@@ -251,6 +251,8 @@ final class Turns {
             renew();
         } else if (startingOver.isPresent()) {
             startOver();
+        } else if (merging.isEmpty()) {
+            node.writer.noteStability();
         }
     }
 

@@ -89,7 +89,7 @@ class LogReplayTest {
         for (var length : List.of(0, 1, 512, 5_000)) {
             var oneByOne = replica(Layout.VALUES);
             var behind = replica(Layout.TINY);
-            var replay = new LogReplay(behind, Map.of(), "log");
+            var replay = new LogReplay(behind, SavedState.NOTHING, Map.of(), "log");
             for (var frame : log(length)) {
                 oneByOne.replay(frame);
                 replay.accept(frame);
@@ -106,7 +106,7 @@ class LogReplayTest {
     void replacedValuesAreFreedOnTheWay() {
         var oneByOne = replica(Layout.VALUES);
         var behind = replica(Layout.OUTSIDE.strict());
-        var replay = new LogReplay(behind, Map.of(), "log");
+        var replay = new LogReplay(behind, SavedState.NOTHING, Map.of(), "log");
         for (var frame : log(20_000, 300)) {
             oneByOne.replay(frame);
             replay.accept(frame);
@@ -120,7 +120,8 @@ class LogReplayTest {
     @Test
     void aFrameThatMakesNoSenseEndsIt() {
         var frames = log(600);
-        var replay = new LogReplay(replica(Layout.VALUES), Map.of(), "some log");
+        var replay =
+                new LogReplay(replica(Layout.VALUES), SavedState.NOTHING, Map.of(), "some log");
         frames.forEach(replay::accept);
         var last = frames.getLast();
         var broken = new Frame(new Dot(last.first().replica(), last.last() + 1), 1, Bytes.of("?"));

@@ -77,6 +77,7 @@ final class RunningNode {
     private final Settings settings;
     private final Subject subject;
     private final OperationLog log;
+    private final NodePoints points;
     private final NodeDisk disk;
     final ComparisonTraffic comparisons;
     private final Deque<Input> inbox = new ArrayDeque<>();
@@ -116,6 +117,7 @@ final class RunningNode {
             Subject subject,
             Disk folder,
             OperationLog log,
+            NodePoints points,
             Snapshots snapshots,
             Map<ReplicaId, Head> heads) {
         this.node = node;
@@ -123,6 +125,7 @@ final class RunningNode {
         this.subject = subject;
         this.folder = folder;
         this.log = log;
+        this.points = points;
         self = node.self();
         run = node.run();
         network = node.network();
@@ -195,6 +198,7 @@ final class RunningNode {
         var settings = SmallSettings.of(node, freshCluster, salt);
         var subject = maker.make(node.self(), settings, node.altered(saved));
         var heads = new HashMap<>(saved.heads());
+        var points = new NodePoints(node, subject, disk, saved.appends());
         var log =
                 OperationLog.open(
                         disk,
@@ -208,9 +212,11 @@ final class RunningNode {
                                     frame.first().replica(),
                                     Head.of(NodeDisk.decode(frame, heads)));
                             subject.replay(frame);
+                            points.replayed();
                         },
                         Progress.SILENT);
-        var life = new RunningNode(node, settings, subject, disk, log, snapshots, heads);
+        points.open(log);
+        var life = new RunningNode(node, settings, subject, disk, log, points, snapshots, heads);
         life.transfers.find().ifPresent(life.inbox::add);
         if (node.run().setup.engine() != Groups.Engine.NONE) {
             life.group = Optional.of(new NodeGroup(node, life, maker, disk, freshCluster));
@@ -451,6 +457,7 @@ final class RunningNode {
                 }
             }
             append(group);
+            points.stepped();
         } catch (IOException failed) {
             node.failed(failed);
         }

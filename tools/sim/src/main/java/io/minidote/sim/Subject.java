@@ -10,6 +10,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
 import io.minidote.state.SavedState;
+import io.minidote.state.StablePoint;
 import io.minidote.storage.Disk;
 import io.minidote.strong.GroupEntry;
 import java.util.List;
@@ -19,6 +20,10 @@ import java.util.List;
 public interface Subject {
 
     void replay(Frame frame);
+
+    StablePoint stablePoint();
+
+    void restore(StablePoint point);
 
     List<Action> step(List<Input> inputs);
 
@@ -67,6 +72,16 @@ public interface Subject {
             @Override
             public void replay(Frame frame) {
                 replica.replay(frame);
+            }
+
+            @Override
+            public StablePoint stablePoint() {
+                return replica.stablePoint();
+            }
+
+            @Override
+            public void restore(StablePoint point) {
+                replica.restore(point, () -> {});
             }
 
             @Override

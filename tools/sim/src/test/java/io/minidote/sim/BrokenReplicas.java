@@ -8,6 +8,7 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.Mark;
+import io.minidote.state.StablePoint;
 import io.minidote.state.View;
 import java.util.List;
 import java.util.Set;
@@ -40,6 +41,16 @@ final class BrokenReplicas {
         @Override
         public void replay(Frame frame) {
             real.replay(frame);
+        }
+
+        @Override
+        public StablePoint stablePoint() {
+            return real.stablePoint();
+        }
+
+        @Override
+        public void restore(StablePoint point) {
+            real.restore(point);
         }
 
         @Override

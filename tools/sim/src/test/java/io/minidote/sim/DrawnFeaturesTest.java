@@ -12,6 +12,7 @@ import io.minidote.replica.Intent;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.Decision;
 import io.minidote.state.Location;
+import io.minidote.state.StablePoint;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -121,5 +122,27 @@ class DrawnFeaturesTest {
                         .skip(number)
                         .findFirst()
                         .orElseThrow();
+    }
+
+    @Test
+    @Tag("slow")
+    void aReplayThatDropsUnstableMetadataIsNoticed() {
+        checker("P4 converge")
+                .in(with(Feature.STABLE_POINTS, Feature.CRASHES, Feature.CUTS))
+                .from(30)
+                .notices(
+                        BrokenReplicas.breaking(real ->
+                                new BrokenReplicas.Broken(real) {
+                                    @Override
+                                    public void restore(StablePoint point) {
+                                        super.restore(
+                                                new StablePoint(
+                                                        point.appends(),
+                                                        point.delivered(),
+                                                        point.delivered(),
+                                                        point.group(),
+                                                        point.knownInGroup()));
+                                    }
+                                }));
     }
 }
