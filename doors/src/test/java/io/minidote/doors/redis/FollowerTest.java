@@ -431,7 +431,7 @@ return all
         follow(Program.VALKEY);
         catchUp();
         var usual = FreeHeap.budget();
-        FreeHeap.use(new MemoryBudget(2 << 20, () -> 0, () -> {}));
+        FreeHeap.use(new MemoryBudget(256 << 10, () -> 0, () -> {}));
         try {
             a.ask("XTRIM", "x", "MAXLEN", "1800");
             a.ask("LTRIM", "list", "1200", "-1");

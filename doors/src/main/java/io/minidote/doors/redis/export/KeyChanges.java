@@ -8,15 +8,14 @@ import io.minidote.doors.redis.types.Output;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.state.Location;
 import io.minidote.state.View;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// The keys that change from one view to the next, and the commands for the change of one key.
 public final class KeyChanges implements AutoCloseable {
@@ -62,20 +61,19 @@ public final class KeyChanges implements AutoCloseable {
     }
 
     /// The commands that change a key from [#before] to [#view]. Empty if they would replace it,
-    /// lose a part of it, or take more than `most` bytes.
-    public Optional<List<List<Bytes>>> commands(Location at, long most) {
+    /// lose a part of it, or take more than `most` bytes or the free heap.
+    public Optional<Stream<List<Bytes>>> commands(Location at, long most) {
         var parts = cut.keys().get(at);
         if (parts == null) {
-            return Optional.of(List.of());
+            return Optional.of(Stream.empty());
         }
         if (parts.isWhole() || !isExpressible(before, at) || !isExpressible(view(), at)) {
             return Optional.empty();
         }
-        var written = new ByteArrayOutputStream();
+        var written = new WrittenCommands();
         var out =
                 new Output(chunk -> {
-                    written.writeBytes(chunk);
-                    if (written.size() > most) {
+                    if (!written.add(chunk, most)) {
                         throw new TooLong();
                     }
                 });
@@ -92,12 +90,11 @@ public final class KeyChanges implements AutoCloseable {
         } catch (TooLong _) {
             return Optional.empty();
         }
-        var commands = read(ByteBuffer.wrap(written.toByteArray()));
-        commands.removeIf(words -> AROUND.contains(words.getFirst().text()));
         return omitted.isEmpty()
-                        && commands.stream()
+                        && written.read()
                                 .noneMatch(words -> REPLACING.contains(words.getFirst().text()))
-                ? Optional.of(commands)
+                ? Optional.of(
+                        written.read().filter(words -> !AROUND.contains(words.getFirst().text())))
                 : Optional.empty();
     }
 
@@ -112,31 +109,6 @@ public final class KeyChanges implements AutoCloseable {
                             StreamProducers.GROUPS.stream().noneMatch(stream::hasGroup);
                     default -> true;
                 };
-    }
-
-    /// Reads the arrays that [Output] has written.
-    private static List<List<Bytes>> read(ByteBuffer in) {
-        var commands = new ArrayList<List<Bytes>>();
-        while (in.hasRemaining()) {
-            var words = new ArrayList<Bytes>();
-            for (var left = length(in); left > 0; left--) {
-                var word = new byte[length(in)];
-                in.get(word).position(in.position() + 2);
-                words.add(Bytes.owning(word));
-            }
-            commands.add(words);
-        }
-        return commands;
-    }
-
-    private static int length(ByteBuffer in) {
-        var length = 0;
-        in.get();
-        for (var digit = in.get(); digit != '\r'; digit = in.get()) {
-            length = 10 * length + digit - '0';
-        }
-        in.get();
-        return length;
     }
 
     @Override

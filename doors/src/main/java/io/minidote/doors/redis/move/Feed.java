@@ -237,11 +237,10 @@ final class Feed implements AutoCloseable {
         }
         var size = MovedKeys.size(changes.view(), at);
         if (size > 0 && large.contains(at)) {
-            var most = Math.min(size / 2, FreeHeap.budget().size() / 64);
-            var commands = changes.commands(at, Math.max(LARGE, most));
+            var commands = changes.commands(at, Math.max(LARGE, size / 2));
             if (commands.isPresent()) {
                 var due = MovedKeys.due(changes.before(), at);
-                return commands.get().stream()
+                return commands.get()
                         .map(words -> new Cargo(Cargo.Kind.COMMAND, at, due, words))
                         .iterator();
             }

@@ -105,7 +105,9 @@ public final class Changes {
     }
 
     /// The number of elements that a difference may list. With more the key is replaced.
-    static long mostElements() {
-        return FreeHeap.budget().size() >> 11;
+    ///
+    /// @param bytes the memory for each
+    static long mostElements(int bytes) {
+        return FreeHeap.budget().size() / 16 / bytes;
     }
 }

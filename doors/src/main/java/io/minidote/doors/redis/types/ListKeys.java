@@ -85,7 +85,7 @@ public final class ListKeys extends RedisType<Sequence, Sequence.Operation, Effe
     /// Null if they are too many.
     private static long @Nullable [] indexes(Sequence list, Sequence newest, Changes changes) {
         var found = LongStream.builder();
-        var room = new long[] {Changes.mostElements()};
+        var room = new long[] {Changes.mostElements(3 * Long.BYTES)};
         LongConsumer indexes =
                 index -> {
                     if (--room[0] >= 0) {

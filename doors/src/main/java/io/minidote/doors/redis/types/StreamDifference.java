@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.types;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.MemoryBudget;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
@@ -149,10 +150,11 @@ public final class StreamDifference {
 
     private boolean isTrimmedMuch(Changes changes) {
         var count = new long[1];
-        if (old.size() > Changes.mostElements()) {
+        var most = Changes.mostElements(MemoryBudget.ELEMENT);
+        if (old.size() > most) {
             RdbStreamWriter.forEach(old, StreamId.ZERO, changes.trimmed(), _ -> count[0]++);
         }
-        return count[0] > Changes.mostElements();
+        return count[0] > most;
     }
 
     private static Optional<StreamGroup.Delivery> delivery(EntryStream stream, PendingEntry entry) {
