@@ -173,6 +173,7 @@ public final class Replica {
                 !context.hasBegun(), "%s was replayed after the first step", tagged.first());
         context.broadcast.deliver(tagged);
         context.state.apply(tagged, context.changedObjects);
+        writer.evictor.replayed(tagged);
         context.watches.replayed(tagged, context.changedObjects.build());
         if (tagged.first().replica().equals(context.self)) {
             context.directDependencies.issued();

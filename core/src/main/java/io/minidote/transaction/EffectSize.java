@@ -4,6 +4,7 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlySet;
+import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RemoveWinsSet;
 import io.minidote.crdt.ScoredSet;
@@ -39,6 +40,7 @@ public final class EffectSize {
             case TwoPhaseSet.Operation.Remove it -> it.elements().size();
             case GrowOnlySet.Operation.Add it -> it.elements().size();
             case Sequence.Effect.Delete it -> it.names().size();
+            case HyperLogLog.Effect.Add it -> 1 + (int) (it.registers().weight() >> 7);
             default -> 1;
         };
     }

@@ -92,7 +92,8 @@ public record Incarnation(
             Consumer<String> note)
             throws IOException {
         var settings = options.replica().apply(nonZero());
-        var points = StablePoints.read(storage.log());
+        var disk = options.diskWatch().watch(storage.log());
+        var points = StablePoints.read(disk);
         // The replica builds its indexes while this thread checks the log before the snapshot.
         var replay =
                 CompletableFuture.supplyAsync(() ->
@@ -108,7 +109,7 @@ public record Incarnation(
                                 storage.log().path("")));
         var log =
                 OperationLog.open(
-                        options.diskWatch().watch(storage.log()),
+                        disk,
                         options.log().apply(RANDOM.nextLong()),
                         saved.appends(),
                         saved.view().clock(),
@@ -120,7 +121,7 @@ public record Incarnation(
                 number,
                 replay.join().replica(),
                 log,
-                StablePoints.open(storage.log(), log.appended(), POINTS_BYTES),
+                StablePoints.open(disk, log.appended(), POINTS_BYTES),
                 snapshots,
                 replay.join().bytes());
     }

@@ -65,6 +65,7 @@ public final class LogWriter {
     /// Whether the disk has been without room for a spare since the start.
     private final AtomicBoolean hasLackedSpare = new AtomicBoolean();
 
+    private final AtomicBoolean hasLostPoints = new AtomicBoolean();
     private final AtomicLong appendedBytes = new AtomicLong();
     private final LatencyHistogram syncs = new LatencyHistogram();
 
@@ -209,12 +210,24 @@ public final class LogWriter {
     }
 
     /// Writes the replica's stable point, if one is due. The log must have all its frames.
-    void noteStability() throws IOException {
+    void noteStability() {
         var incarnation = current.get();
         var changes = incarnation.replica().changedElements() + (appendedBytes.get() >> 10);
         if (Math.abs(changes - changesAtPoint) >= POINT_EVERY) { // each incarnation counts anew
             changesAtPoint = changes;
-            incarnation.points().add(incarnation.replica().stablePoint());
+            try {
+                incarnation.points().add(incarnation.replica().stablePoint());
+            } catch (IOException lost) {
+                warnOfPoints(lost);
+            }
+        }
+    }
+
+    private void warnOfPoints(IOException lost) {
+        if (!hasLostPoints.getAndSet(true)) {
+            LOG.warn(
+                    "a start after a crash may need more memory, because log/stable can't be written: {}",
+                    lost.getMessage());
         }
     }
 
@@ -240,7 +253,20 @@ public final class LogWriter {
                         PRUNE_EVERY.toMillis(),
                         PRUNE_EVERY.toMillis(),
                         TimeUnit.MILLISECONDS);
-        var _ = housekeeping.scheduleWithFixedDelay(this::syncNow, 1, 1, TimeUnit.SECONDS);
+        if (options.sync() == SyncMode.EVERYSEC) {
+            var _ = housekeeping.scheduleWithFixedDelay(this::syncNow, 1, 1, TimeUnit.SECONDS);
+        }
+        if (options.sync() != SyncMode.OS) {
+            var _ = housekeeping.scheduleWithFixedDelay(this::syncPoints, 1, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    private void syncPoints() {
+        try {
+            current.get().points().sync();
+        } catch (IOException lost) {
+            warnOfPoints(lost);
+        }
     }
 
     private void lookAfterSpare() {
@@ -329,12 +355,7 @@ public final class LogWriter {
     private void syncNow() {
         var incarnation = current.get();
         try {
-            if (options.sync() == SyncMode.EVERYSEC) {
-                sync(incarnation);
-            }
-            if (always || options.sync() == SyncMode.EVERYSEC) {
-                incarnation.points().sync();
-            }
+            sync(incarnation);
         } catch (IOException | RuntimeException broken) {
             failed.accept(incarnation, broken);
         }

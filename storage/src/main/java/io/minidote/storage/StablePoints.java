@@ -4,13 +4,14 @@ import io.minidote.base.Bytes;
 import io.minidote.state.StablePoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
 /// The latest [StablePoint]s of a log, in two files beside it. A missing point only makes a replay
-/// take more memory, so neither damage nor a full disk is an error.
+/// take more memory, so damage is no error, and the caller may continue after a failed write.
 ///
 /// One thread adds points. Any thread may call [#sync].
 public final class StablePoints {
@@ -24,7 +25,7 @@ public final class StablePoints {
     private final Disk disk;
     private final int fileBytes;
 
-    // Guarded by this. Both numbers are 0 without a file.
+    // Guarded by this. The size is 0 if the next point needs a new file.
     private int size;
     private int end;
     private boolean isSynced = true;
@@ -64,6 +65,10 @@ public final class StablePoints {
                 try (var file = disk.open(name)) {
                     file.write(points.end, zeros);
                     file.sync();
+                } catch (IOException _) { // on ZFS, overwriting needs room
+                    disk.delete(name);
+                    disk.sync();
+                    points.size = 0;
                 }
             }
         }
@@ -111,8 +116,8 @@ public final class StablePoints {
             }
             end += record.limit();
             isSynced = false;
-        } catch (DiskFull _) {
-            // The next point covers this one.
+        } catch (NoSuchFileException _) {
+            size = 0;
         }
     }
 
@@ -140,8 +145,6 @@ public final class StablePoints {
         }
         try (file) {
             file.sync();
-        } catch (DiskFull _) {
-            // The latest points may be lost.
         }
     }
 }

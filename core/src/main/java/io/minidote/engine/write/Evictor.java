@@ -261,6 +261,17 @@ public final class Evictor {
         }
     }
 
+    /// A replayed removal leaves no more than [Remains] did.
+    public void replayed(Tagged<Transaction> tagged) {
+        if (eviction.isOn() && isNearlyFull(weight())) {
+            for (var effect : tagged.payload().effects()) {
+                if (effect.removes()) {
+                    remains.reduce(Location.of(effect.key()), tagged.first().replica());
+                }
+            }
+        }
+    }
+
     private boolean isFragment(Location key) {
         var slot = context.state.slot(key);
         return slot.showsAny(false, HybridTime.ZERO)

@@ -36,10 +36,18 @@ final class Remains {
 
     /// Records what a removal has left at a key. The totals of its origin are dropped at once.
     void add(Location key, ReplicaId origin) {
-        if (weight(key) > 0) {
-            context.state.forgetUndone(key, Collections.singleton(origin), context.delivered());
+        if (reduce(key, origin)) {
             var _ = count(key);
         }
+    }
+
+    /// Only drops these totals, and returns whether the key had remains.
+    boolean reduce(Location key, ReplicaId origin) {
+        var hasRemains = weight(key) > 0;
+        if (hasRemains) {
+            context.state.forgetUndone(key, Collections.singleton(origin), context.delivered());
+        }
+        return hasRemains;
     }
 
     /// Drops the entries whose metadata is gone, the oldest first.

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.state.StablePoint;
 import io.minidote.storage.Disk;
+import io.minidote.storage.DiskFull;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.StablePoints;
 import java.io.IOException;
@@ -54,7 +55,11 @@ final class NodePoints {
             var point = subject.stablePoint();
             if (point.appends() >= frames + EVERY) {
                 frames = point.appends();
-                files.get().add(point);
+                try {
+                    files.get().add(point);
+                } catch (DiskFull _) {
+                    // The next point covers this one.
+                }
             }
         }
     }
