@@ -118,6 +118,32 @@ class SizeMatrixTest {
                 SmallNode.Size.FULL);
     }
 
+    @Test
+    @DisabledIfSystemProperty(named = CELLS, matches = ".+")
+    void backupReplacesTheDataOfAFullNode() throws Exception {
+        var name = System.getProperty("minidote.shape", "string/tiny/1500/expiring");
+        var full = new FullNode(Files.createTempDirectory(folder, "shape"), SmallNode.Size.FULL);
+        var file = full.folder.resolve("backup").toString();
+        try {
+            completes(
+                    name + "/replacement",
+                    full,
+                    () -> {
+                        full.fill(
+                                Shape.all().stream()
+                                        .filter(shape -> shape.toString().equals(name))
+                                        .toList(),
+                                _ -> 0);
+                        var expected = full.values();
+                        full.run("backup", "--at", full.node.address(), file);
+                        full.run("restore", "--flush", "--at", full.node.address(), file);
+                        assertThat(ValueSums.of(full.node)).isEqualTo(expected);
+                    });
+        } finally {
+            full.end();
+        }
+    }
+
     private void backUp(DataType<?, ?, ?> type) throws Exception {
         run(
                 new Shape(type, Shape.Keys.HUGE, 500, true),

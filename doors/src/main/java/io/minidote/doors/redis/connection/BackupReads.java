@@ -33,6 +33,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// An export keeps one view, so its replies belong to one causal cut, however long the client
 /// takes. It belongs to its connection, and is released with it.
+///
+/// A list of the present keys reads the newest view for each reply. A restore deletes the listed
+/// keys, and needs their memory.
 public final class BackupReads {
 
     /// A reply ends after the entry with which it reaches this size or number of entries.
@@ -102,8 +106,11 @@ public final class BackupReads {
         }
         return switch (request.keyword(1)) {
             case "LIMITS" -> limits();
-            case "PATTERNS" -> patterns(open == null ? client.replica().view() : open.view);
-            case "BEGIN" -> begin(request, client.replica().view());
+            case "PATTERNS" -> patterns(open == null ? client.replica().view() : open.views.get());
+            case "BEGIN" ->
+                    request.size() == 3 && request.isKeyword(2, "KEYS")
+                            ? begin(request, client.replica()::view)
+                            : begin(request, client.replica().view());
             case "NEXT" -> open == null ? NONE_OPEN : next(open);
             case "PROGRESS" -> open == null ? NONE_OPEN : open.progress();
             case "END" -> end() ? Answer.OK : NONE_OPEN;
@@ -149,6 +156,10 @@ public final class BackupReads {
 
     /// @param view the exported moment
     Answer begin(Request request, View view) {
+        return begin(request, () -> view);
+    }
+
+    private Answer begin(Request request, Supplier<View> views) {
         var form = request.size() == 3 ? request.keyword(2) : "";
         if (request.size() > 2 && !form.equals("PARTS") && !form.equals("KEYS")) {
             return Errors.SYNTAX;
@@ -160,7 +171,7 @@ public final class BackupReads {
         }
         var export =
                 new Moment(
-                        view,
+                        views,
                         form,
                         Math.min(
                                 LARGEST_WHOLE,
@@ -173,8 +184,7 @@ public final class BackupReads {
     /// One export. Only the thread of its connection uses it.
     private static final class Moment {
 
-        private final View view;
-        private final ReadContext context;
+        private final Supplier<View> views;
         private final List<Bytes> buckets;
         private final Iterator<Bytes> others;
 
@@ -199,12 +209,11 @@ public final class BackupReads {
 
         private long rest;
 
-        Moment(View view, String form, long largest) {
-            this.view = view;
+        Moment(Supplier<View> views, String form, long largest) {
+            this.views = views;
             this.form = form;
             this.largest = largest;
-            context = ReadContext.of(view, () -> view.time().instant());
-            buckets = view.objects().buckets().stream().filter(Moment::isExported).toList();
+            buckets = views.get().objects().buckets().stream().filter(Moment::isExported).toList();
             others = buckets.iterator();
         }
 
@@ -215,6 +224,7 @@ public final class BackupReads {
         }
 
         Answer begin() {
+            var view = views.get();
             var keys = buckets.stream().mapToLong(each -> view.bucket(each).count()).sum();
             return Answer.many(
                     Answer.bulk(ClockText.print(view.membership().abridged(view.clock()))),
@@ -222,11 +232,13 @@ public final class BackupReads {
         }
 
         Answer progress() {
-            var total = view.objects().weight();
+            var total = views.get().objects().weight();
             return Answer.many(Answer.number(Math.min(exported, total)), Answer.number(total));
         }
 
         Answer next() {
+            var view = views.get();
+            var context = ReadContext.of(view, () -> view.time().instant());
             var found = new ArrayList<Answer>();
             var bytes = 0L;
             while (bytes < Math.min(REPLY_BYTES, largest)
@@ -254,7 +266,8 @@ public final class BackupReads {
                     bucket = others.next();
                 }
                 place =
-                        view.bucket(bucket)
+                        views.get()
+                                .bucket(bucket)
                                 .walk(
                                         place,
                                         STEP,
@@ -269,7 +282,8 @@ public final class BackupReads {
         /// The rights of the key's `counter_b`, as `replica=number,…`.
         private Bytes rights() {
             return Bytes.of(
-                    view
+                    views
+                            .get()
                             .read(new Key<>(bucket, key, BoundedCounter.TYPE))
                             .rights()
                             .entrySet()
@@ -312,7 +326,7 @@ public final class BackupReads {
         }
 
         private <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(DataType<S, O, E> type) {
-            return new Payload.Item<>(type, view.read(new Key<>(bucket, key, type)));
+            return new Payload.Item<>(type, views.get().read(new Key<>(bucket, key, type)));
         }
 
         /// An object with only the value if operations can create it; otherwise the whole object.

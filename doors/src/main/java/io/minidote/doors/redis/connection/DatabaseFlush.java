@@ -103,8 +103,7 @@ final class DatabaseFlush {
 
     private long place = -1;
 
-    /// The weight of the deleted keys in [#view].
-    private long kept;
+    private long deletedWeight;
 
     /// The number of remaining objects, which have no reset.
     private int left;
@@ -172,6 +171,7 @@ final class DatabaseFlush {
     }
 
     private void next() {
+        renewViewIfMemoryIsShort();
         if (!large.isEmpty()) {
             var first = large.remove();
             ask(writing -> takeSome(writing, first.object(), first.portions()), this::next);
@@ -227,17 +227,20 @@ final class DatabaseFlush {
                 break;
             }
         }
-        kept += weight;
+        deletedWeight += weight;
         return keys;
     }
 
-    private void readAhead() {
+    private void renewViewIfMemoryIsShort() {
         var budget = FreeHeap.budget();
-        if (kept > budget.size() / 32 && budget.free(Claim.BACKGROUND) < budget.size() / 2) {
+        if (deletedWeight > budget.size() / 32
+                && budget.free(Claim.BACKGROUND) < budget.size() / 2) {
             var newest = client.view(); // empty during a merge in place
             view = newest.objects().size(pass.bucket()) > 0 ? newest : view;
-            kept = 0;
         }
+    }
+
+    private void readAhead() {
         var next =
                 view.objects()
                         .walk(

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.stream.StreamProducers;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.types.Output;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.state.Location;
@@ -87,7 +88,7 @@ public final class KeyChanges implements AutoCloseable {
                             _ -> true)
                     .write(before, new Backlog.Cut(view(), Map.of(at, parts)));
             out.flush();
-        } catch (TooLong _) {
+        } catch (TooLong | HeapFull _) {
             return Optional.empty();
         }
         return omitted.isEmpty()

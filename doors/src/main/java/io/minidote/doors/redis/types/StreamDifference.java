@@ -191,7 +191,9 @@ public final class StreamDifference {
                     if (delivery(stream, each).isPresent()
                             && !stream.contains(id)
                             && !old.contains(id)) {
-                        added.add(id);
+                        if (added.floor(id) == null) {
+                            added.add(id);
+                        }
                         deleted.add(id);
                         FreeHeap.toGrow(deleted.size());
                     }
