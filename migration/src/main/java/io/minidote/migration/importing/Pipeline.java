@@ -3,6 +3,7 @@ package io.minidote.migration.importing;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.client.Reply;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.ingest.ImportBatch;
 import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.rdb.Item;
@@ -11,12 +12,14 @@ import io.minidote.migration.load.Progress;
 import io.minidote.migration.load.Window;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +31,12 @@ final class Pipeline {
     /// The weight of a transaction without its items.
     private static final int EMPTY_WEIGHT = 1 << 10;
 
+    /// A transaction for which the node lacked heap is repeated this often, after growing pauses.
+    private static final int REPETITIONS = 5;
+
     /// An unanswered transaction.
-    private record Sent(@Nullable Item first) {}
+    @SuppressWarnings("ArrayRecordComponent") // never compared or changed
+    private record Sent(@Nullable Item first, List<String> words, byte[] data) {}
 
     final TargetNode node;
 
@@ -103,8 +110,9 @@ final class Pipeline {
         token = next.add(Long.toString(trail.next())).toString();
         var words = List.of(TargetNode.INGEST, "APPLY", before, token, Long.toString(hold));
         try {
-            node.connection().send(words, batch.toArray(), capacity.word());
-            window.add(new Sent(first), weight + EMPTY_WEIGHT);
+            var data = batch.toArray();
+            node.connection().send(words, data, capacity.word());
+            window.add(new Sent(first, words, data), weight + EMPTY_WEIGHT);
         } catch (IOException lost) {
             throw node.lost(lost);
         }
@@ -174,7 +182,39 @@ final class Pipeline {
         }
     }
 
+    /// A node can lack heap for a moment, as during a snapshot of a huge key. It has then refused
+    /// the later transactions too, because they name the position of this one.
     private void accept(Sent sent, Reply reply) {
+        if (!lacksHeap(reply)) {
+            check(sent, reply);
+            return;
+        }
+        var refused = new ArrayList<>(List.of(sent));
+        drain((later, _) -> refused.add(later));
+        refused.forEach(each -> check(each, repeat(each)));
+    }
+
+    private static boolean lacksHeap(Reply reply) {
+        return reply instanceof Reply.Failure(var error) && error.contains(HeapFull.WHY);
+    }
+
+    private Reply repeat(Sent sent) {
+        try {
+            for (var attempt = 1; ; attempt++) {
+                node.connection().send(sent.words(), sent.data(), capacity.word());
+                node.connection().flush();
+                var reply = node.connection().receive();
+                if (!lacksHeap(reply) || attempt == REPETITIONS) {
+                    return reply;
+                }
+                LockSupport.parkNanos(Duration.ofSeconds(attempt).toNanos());
+            }
+        } catch (IOException lost) {
+            throw node.lost(lost);
+        }
+    }
+
+    private void check(Sent sent, Reply reply) {
         node.requireRunning(reply);
         if (reply.failsWith(ImportBatch.MOVED_ON)) {
             settle();
