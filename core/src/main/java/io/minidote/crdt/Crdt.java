@@ -198,6 +198,18 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return stabilize(stable);
     }
 
+    /// The result of [#stabilize(VectorClock)], without a list of all changed elements.
+    @SuppressWarnings("unchecked") // S is this type
+    default S stabilizeInSteps(VectorClock stable) {
+        var rest = (S) this;
+        Quota quota;
+        do {
+            quota = new Quota(SOME);
+            rest = rest.stabilize(stable, quota);
+        } while (quota.isSpent() && rest.awaitsStability().anyMatch(stable::contains));
+        return rest;
+    }
+
     /// An equal state whose unstable metadata takes less memory. That takes time, so it is called
     /// only when the metadata has waited for stability in vain.
     @SuppressWarnings("unchecked") // S is this type

@@ -105,7 +105,7 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
             Set<ReplicaId> origins,
             VectorClock known,
             CausalWriter out) {
-        var rest = state.stabilize(stable).withoutUndone(origins, known);
+        var rest = state.stabilizeInSteps(stable).withoutUndone(origins, known);
         writeState(rest, out);
         return !rest.equals(empty());
     }

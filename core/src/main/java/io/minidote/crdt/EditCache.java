@@ -31,6 +31,14 @@ record EditCache(Adjusted<Bytes> on, List<Mark> marks) {
                 : new EditCache(on, List.copyOf(marks.subList(0, valid)));
     }
 
+    /// The part that stays valid when edits are folded into the assignment.
+    EditCache folded(Folded upTo, Adjusted<Bytes> before, Adjusted<Bytes> after) {
+        return on == before
+                ? new EditCache(
+                        after, marks.stream().filter(mark -> !upTo.reaches(mark.entry)).toList())
+                : NONE;
+    }
+
     /// The cache with all edits applied. There is at least one.
     EditCache completed(Adjusted<Bytes> adjusted, EditLog settled, EditLog open) {
         var isValid = on == adjusted && !marks.isEmpty();

@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -35,6 +36,12 @@ final class Edits implements Weighed {
 
     /// Ranks are decoded like counters, with a limit far below an overflow.
     private static final long HIGHEST_RANK = Long.MAX_VALUE / 2;
+
+    /// This many edits count as one element of a [Quota].
+    private static final int IN_ELEMENT = 4;
+
+    /// A read applies this many edits within milliseconds.
+    private static final int FEW = 1_024;
 
     static final Edits NONE =
             new Edits(Folded.NOTHING, EditLog.EMPTY, EditLog.EMPTY, EditCache.NONE);
@@ -298,6 +305,16 @@ final class Edits implements Weighed {
         return new Edits(upTo, settled.behind(upTo), open.behind(upTo), EditCache.NONE);
     }
 
+    /// The same for a fold that has turned `before` into `after`. The cache stays if many edits
+    /// remain.
+    Edits folded(Folded upTo, Adjusted<Bytes> before, Adjusted<Bytes> after) {
+        var rest = folded(upTo);
+        if (rest.open.size() > FEW) {
+            rest.cache = cache.folded(upTo, before, after);
+        }
+        return rest;
+    }
+
     /// The dot that must be stable before something more can be settled.
     ///
     /// @param on the assignment to which the edits apply, if there is one
@@ -310,17 +327,19 @@ final class Edits implements Weighed {
                 : open.isEmpty() ? DotSet.EMPTY : open.first().dot;
     }
 
-    /// Settles the edits as far as `stable` allows.
-    Edits settle(VectorClock stable, DotSet on) {
+    /// Settles the edits as far as `stable` and the quota allow.
+    Edits settle(VectorClock stable, DotSet on, Quota quota) {
         if (!awaits(on).anyMatch(stable::contains)) {
             return this;
         }
         var more = settled;
         var upTo = Folded.NOTHING;
+        var count = 0;
         for (var entry : open) {
-            if (!stable.contains(entry.dot)) {
+            if (!stable.contains(entry.dot) || !quota.allowsMore(count)) {
                 break;
             }
+            quota.spend(++count % IN_ELEMENT == 0 ? 1 : 0);
             more = more.with(entry);
             upTo = entry.place();
         }

@@ -195,7 +195,10 @@ public record GrowOnlyMap(Fields fields)
                 Set<ReplicaId> origins,
                 VectorClock known,
                 CausalWriter out) {
-            return state.fields.objects().writer().write(object -> object.stabilize(stable), out);
+            return state.fields
+                    .objects()
+                    .writer()
+                    .write(object -> object.stabilizeInSteps(stable), out);
         }
 
         @Override

@@ -135,7 +135,7 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
                 .writer()
                 .write(
                         object -> {
-                            Crdt<?, ?, ?> rest = object.stabilize(stable);
+                            Crdt<?, ?, ?> rest = object.stabilizeInSteps(stable);
                             return rest.awaitsStability().anyMatch(known::contains)
                                     ? rest.withoutUndone(origins, known)
                                     : rest;

@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.PatchedBytes;
+import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
@@ -396,8 +397,13 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
 
     @Override
     public StringValue stabilize(VectorClock stable) {
+        return stabilize(stable, Quota.unlimited());
+    }
+
+    @Override
+    public StringValue stabilize(VectorClock stable, Quota quota) {
         var left = adjusted.stabilize(stable);
-        var settled = edits.settle(stable, on(left));
+        var settled = edits.settle(stable, on(left), quota);
         return left == adjusted && settled == edits ? this : new StringValue(left, settled).fold();
     }
 
@@ -433,7 +439,8 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                         editing.bytes().whole(),
                         editing.counted());
         var dot = newest.map(DotFun.Entry::dot).orElse(settled.first().dot());
-        return new StringValue(with(dot, folded), edits.folded(upTo));
+        var after = with(dot, folded);
+        return new StringValue(after, edits.folded(upTo, adjusted, after));
     }
 
     @Override

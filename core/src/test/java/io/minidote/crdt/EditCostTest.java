@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.minidote.base.Bytes;
+import io.minidote.base.Quota;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -102,5 +103,22 @@ class EditCostTest {
         var _ = allocated(5_000, add);
         assertThat(allocated(5_000, add)).isLessThan(2_500);
         assertThat(counted.value()).isBetween(9_700L, 10_300L);
+    }
+
+    @Test
+    void manyStableEditsAreFoldedInStepsBetweenCheapReads() {
+        for (var i = 1; i <= 40_000; i++) {
+            setBit(i % 2 == 0 ? A : B, i, 100_000);
+        }
+        var atOnce = string.stabilize(clock);
+        var value = string.value();
+        var steps = 0;
+        for (; string.isUnstable() && steps < 100; steps++) {
+            string = string.stabilize(clock, new Quota(1_000));
+            assertThat(allocated(1, _ -> string.bytes().at(0))).isLessThan(1 << 20);
+            assertThat(string.value()).isEqualTo(value);
+        }
+        assertThat(steps).isEqualTo(10);
+        assertThat(string).isEqualTo(atOnce);
     }
 }

@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Quota;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
@@ -326,7 +327,11 @@ class StringValueTest extends CrdtContract<StringValue, Operation, Effect> {
                         var settled =
                                 new StringValue(
                                         state.adjusted(),
-                                        state.edits().settle(Trial.EVERYTHING, DotSet.EMPTY));
+                                        state.edits()
+                                                .settle(
+                                                        Trial.EVERYTHING,
+                                                        DotSet.EMPTY,
+                                                        Quota.unlimited()));
                         return settled.stabilize(stable);
                     }
                 },
