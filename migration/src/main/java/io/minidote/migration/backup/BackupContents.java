@@ -1,5 +1,9 @@
 package io.minidote.migration.backup;
 
+import io.minidote.base.ByteTree;
+import io.minidote.base.Bytes;
+import io.minidote.base.PersistentMap;
+import io.minidote.base.TreeEditor;
 import io.minidote.client.SlotOwner;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.backup.Portion;
@@ -8,7 +12,6 @@ import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /// The result of reading a whole backup, before anything is changed.
 public final class BackupContents {
@@ -30,8 +34,8 @@ public final class BackupContents {
     /// The keys whose data is damaged, or of a later release.
     final Set<BackupFile.Name> damaged = new LinkedHashSet<>();
 
-    /// The value of each `counter_b`.
-    final Map<BackupFile.Name, BigInteger> bounded = new HashMap<>();
+    /// The value of each `counter_b`; null until one is needed. There may be millions.
+    private @Nullable ByteTree bounded;
 
     /// Empty unless the backup was read thoroughly.
     public final NeededRoom size = new NeededRoom();
@@ -82,7 +86,6 @@ public final class BackupContents {
             return false;
         }
         var portion = read.get();
-        portion.boundedValue().ifPresent(value -> bounded.put(entry.name(), value));
         largestPiece = Math.max(largestPiece, largestPiece(entry, portion));
         hasConcurrentValues |= portion.pieces().stream().anyMatch(Piece::isConcurrent);
         return !thoroughly || add(size, entry, portion);
@@ -117,6 +120,41 @@ public final class BackupContents {
             }
         });
         return sizes;
+    }
+
+    /// The value of the `counter_b` at a key. The first call reads the file again.
+    synchronized Optional<BigInteger> boundedValue(BackupFile.Name name) throws IOException {
+        if (bounded == null) {
+            bounded = readBounded();
+        }
+        var key = joined(name);
+        var found = bounded.seek(PersistentMap.place(key), key);
+        return found.isFound()
+                ? Optional.of(new BigInteger(found.value().text()))
+                : Optional.empty();
+    }
+
+    private ByteTree readBounded() throws IOException {
+        var all = new TreeEditor[] {ByteTree.NARROW.edit()};
+        var count = new AtomicLong();
+        read(entry -> {
+            var value =
+                    entry.isKey()
+                            ? entry.portion().flatMap(Portion::boundedValue)
+                            : Optional.empty();
+            if (value.isPresent()) {
+                var key = joined(entry.name());
+                all[0].put(PersistentMap.place(key), key, Bytes.of(value.get().toString()));
+                if (count.incrementAndGet() % 1_024 == 0) { // an editor holds its changes unpacked
+                    all[0] = all[0].build().edit();
+                }
+            }
+        });
+        return all[0].build();
+    }
+
+    private static Bytes joined(BackupFile.Name name) {
+        return BackupFile.bytes(name.bucket().length() + ":" + name.bucket() + name.key());
     }
 
     /// The size of all entries of keys.

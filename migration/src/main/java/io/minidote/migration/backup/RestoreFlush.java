@@ -112,7 +112,7 @@ record RestoreFlush(
     /// A `counter_b` can't fall below the rights of the replicas that are out of reach.
     ///
     /// @param reachable the ids of the node and the members that it can reach
-    private void checkCounter(BackupFile.Entry present, Set<String> reachable) {
+    private void checkCounter(BackupFile.Entry present, Set<String> reachable) throws IOException {
         if (present.data().isEmpty()) {
             return;
         }
@@ -122,7 +122,7 @@ record RestoreFlush(
                 absent.values().stream()
                         .map(BigInteger::new)
                         .reduce(BigInteger.ZERO, BigInteger::add);
-        var wanted = backup.bounded.getOrDefault(present.name(), BigInteger.ZERO);
+        var wanted = backup.boundedValue(present.name()).orElse(BigInteger.ZERO);
         if (least.compareTo(wanted) > 0) {
             throw BackupFile.refused(
                     "the counter_b %s must return to %s, but replicas that can't be reached hold rights of it: %s"
@@ -134,7 +134,7 @@ record RestoreFlush(
     void delete(RestorePipeline pipeline) throws IOException {
         forEachPresent(entries -> {
             for (var entry : entries) {
-                if (entry.data().isEmpty() || !backup.bounded.containsKey(entry.name())) {
+                if (entry.data().isEmpty() || backup.boundedValue(entry.name()).isEmpty()) {
                     pipeline.send(
                             entry.name(),
                             List.of("MINIDOTE.CLEAR", entry.bucket(), entry.key()),

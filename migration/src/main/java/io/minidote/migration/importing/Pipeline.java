@@ -31,7 +31,7 @@ final class Pipeline {
     /// The weight of a transaction without its items.
     private static final int EMPTY_WEIGHT = 1 << 10;
 
-    /// A transaction for which the node lacked heap is repeated this often, after growing pauses.
+    /// A transaction for which the node lacked heap is repeated this often, within ten seconds.
     private static final int REPETITIONS = 5;
 
     /// An unanswered transaction.
