@@ -41,7 +41,7 @@ final class Edits implements Weighed {
     private static final int IN_ELEMENT = 4;
 
     /// A read applies this many edits within milliseconds.
-    private static final int FEW = 1_024;
+    private static final int FEW = 32_768;
 
     static final Edits NONE =
             new Edits(Folded.NOTHING, EditLog.EMPTY, EditLog.EMPTY, EditCache.NONE);
@@ -347,7 +347,10 @@ final class Edits implements Weighed {
                 folded instanceof Folded.Nothing && on instanceof Dot assigned
                         ? new Folded.UpTo(0, assigned)
                         : folded;
-        return new Edits(start, more, open.behind(upTo), cache);
+        var rest = open.behind(upTo);
+        // A cache that has outlived a fold holds the earlier bytes.
+        var dropsCache = open.size() > FEW && rest.size() <= FEW;
+        return new Edits(start, more, rest, dropsCache ? EditCache.NONE : cache);
     }
 
     /// Nearly all strings have no edits, which takes one byte.

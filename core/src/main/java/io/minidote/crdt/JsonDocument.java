@@ -155,6 +155,12 @@ public record JsonDocument(Content content, Shortening shortening)
         return stabilize(stable, Quota.unlimited());
     }
 
+    /// Each step would list all due children again. `limit.value` bounds their number.
+    @Override
+    public JsonDocument stabilizeInSteps(VectorClock stable) {
+        return stabilize(stable);
+    }
+
     @Override
     public JsonDocument stabilize(VectorClock stable, Quota quota) {
         var rest = content.stabilize(stable, quota);

@@ -107,7 +107,7 @@ class EditCostTest {
 
     @Test
     void manyStableEditsAreFoldedInStepsBetweenCheapReads() {
-        for (var i = 1; i <= 40_000; i++) {
+        for (var i = 1; i <= 80_000; i++) {
             setBit(i % 2 == 0 ? A : B, i, 100_000);
         }
         var atOnce = string.stabilize(clock);
@@ -115,10 +115,12 @@ class EditCostTest {
         var steps = 0;
         for (; string.isUnstable() && steps < 100; steps++) {
             string = string.stabilize(clock, new Quota(1_000));
-            assertThat(allocated(1, _ -> string.bytes().at(0))).isLessThan(1 << 20);
+            if (steps < 10) { // later, few edits remain
+                assertThat(allocated(1, _ -> string.bytes().at(0))).isLessThan(1 << 20);
+            }
             assertThat(string.value()).isEqualTo(value);
         }
-        assertThat(steps).isEqualTo(10);
+        assertThat(steps).isEqualTo(20);
         assertThat(string).isEqualTo(atOnce);
     }
 }

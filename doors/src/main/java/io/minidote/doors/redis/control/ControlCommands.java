@@ -202,7 +202,7 @@ public final class ControlCommands {
                             + " that moment and the number of keys. Each NEXT answers entries:"
                             + " bucket, key, time of expiry in milliseconds (0: none) and"
                             + " data, for MINIDOTE.IMPORT; nothing at the end. After BEGIN PARTS a large"
-                            + " key has several entries. After BEGIN KEYS the data only lists the rights of a counter_b."
+                            + " key has several entries. BEGIN KEYS lists the present keys as SCAN does, and its data only has the rights of a counter_b."
                             + " LIMITS answers the largest argument and part of an import, whether all members are"
                             + " upgraded, whether the user has every right, and the number of kinds of items that MINIDOTE.INGEST takes."
                             + " PATTERNS answers the bucket and text of each pattern of strong keys."
