@@ -18,6 +18,8 @@ public class ByteWriter {
     /// Size from which on a value is not copied into the buffer, but once into the result.
     public static final int LARGE = 1 << 20;
 
+    private static final int STREAM_BUFFER = 16 << 10;
+
     /// Maximum length of an array.
     private static final int LONGEST = Integer.MAX_VALUE - 8;
 
@@ -70,6 +72,34 @@ public class ByteWriter {
     /// a large value is passed on without a copy. The consumer must not keep the buffers.
     public void drainInto(Consumer<ByteBuffer> consumer) {
         drain = consumer;
+    }
+
+    /// Passes the bytes of some writes to a consumer, which must not keep the buffers.
+    ///
+    /// @param expected about the number of bytes
+    /// @return their exact number
+    public static long stream(
+            long expected, Consumer<ByteWriter> writes, Consumer<ByteBuffer> consumer) {
+        var out = new ByteWriter((int) Math.min(expected, STREAM_BUFFER));
+        out.drainInto(consumer);
+        writes.accept(out);
+        out.drain();
+        return out.total();
+    }
+
+    /// The bytes of some writes. A large result is the only copy of them, for which the writes run
+    /// twice.
+    ///
+    /// @param expected about the number of bytes
+    public static Bytes collect(long expected, Consumer<ByteWriter> writes) {
+        if (expected <= LARGE) {
+            var out = new ByteWriter((int) expected);
+            writes.accept(out);
+            return out.toBytes();
+        }
+        var all = new byte[Math.toIntExact(stream(expected, writes, _ -> {}))];
+        stream(expected, writes, ByteBuffer.wrap(all)::put);
+        return Bytes.owning(all);
     }
 
     /// The number of written bytes, with those that were drained.
@@ -288,6 +318,12 @@ public class ByteWriter {
 
     /// A part of `value`, without its length.
     public void writeRaw(Bytes value, int from, int to) {
+        if (drain != null && to - from > LARGE) {
+            drain();
+            drain.accept(value.asBuffer().slice(from, to - from));
+            drained += to - from;
+            return;
+        }
         room(to - from);
         value.copyTo(from, to, buffer, length);
         length += to - from;

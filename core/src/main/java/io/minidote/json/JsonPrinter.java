@@ -4,6 +4,7 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import java.util.ArrayList;
+import java.util.TreeMap;
 
 /// Lays out compact text as the options of `JSON.GET` do.
 ///
@@ -14,6 +15,9 @@ public record JsonPrinter(Bytes indent, Bytes newline, Bytes space) {
 
     public static final JsonPrinter COMPACT =
             new JsonPrinter(Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY);
+
+    /// About the heap for a member in a sorted map.
+    private static final int LISTED_MEMBER = 128;
 
     /// @param text compact JSON, such as [JsonValue#text] or several of these in brackets
     /// @param limit of the length of the result
@@ -45,11 +49,34 @@ public record JsonPrinter(Bytes indent, Bytes newline, Bytes space) {
         return out.toBytes();
     }
 
-    /// Compact text with the members of each object in the order of their names.
-    public static Bytes sortMembers(Bytes text) {
-        var out = new ByteWriter(text.length());
-        writeSorted(new TextValue(text), new ByteReader(text), out);
-        return out.toBytes();
+    /// Writes compact text with the members of each object in the order of their escaped names.
+    /// Only an object with short members is copied.
+    public static void writeSorted(JsonValue value, ByteWriter out) {
+        var isObject = value.kind() == JsonValue.Kind.OBJECT;
+        if (!value.kind().isContainer()) {
+            value.writeTo(out);
+        } else if (value instanceof TextValue text) {
+            writeSorted(text, new ByteReader(text.all()), out);
+        } else if (isObject && value.length() / LISTED_MEMBER < value.size()) {
+            writeSorted(new TextValue(value.text()), out);
+        } else {
+            out.writeByte(isObject ? '{' : '[');
+            var members = new TreeMap<Bytes, JsonValue>();
+            var count = 0;
+            for (var each = value.children(); each.next(); ) {
+                if (isObject) {
+                    members.put(JsonStrings.escape(each.name()), each.value());
+                } else {
+                    Texts.writeStart(count++ > 0, null, out);
+                    writeSorted(each.value(), out);
+                }
+            }
+            for (var member : members.entrySet()) {
+                Texts.writeStart(count++ > 0, member.getKey(), out);
+                writeSorted(member.getValue(), out);
+            }
+            out.writeByte(isObject ? '}' : ']');
+        }
     }
 
     /// Only the positions of members are sorted, because an object may have a million.

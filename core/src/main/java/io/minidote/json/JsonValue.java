@@ -80,4 +80,9 @@ public interface JsonValue {
 
     /// The length of [#text] in constant time. Unstable changes of a number or boolean are ignored.
     long length();
+
+    /// The length of [#text], which takes a pass over the value.
+    default long exactLength() {
+        return ByteWriter.stream(length(), this::writeTo, _ -> {});
+    }
 }

@@ -85,6 +85,11 @@ public record TextValue(Bytes all, int from, int to) implements JsonValue {
     }
 
     @Override
+    public long exactLength() {
+        return length();
+    }
+
+    @Override
     public long length() {
         return (long) to - from;
     }

@@ -143,7 +143,15 @@ class JsonTextTest {
     void membersAreSortedByTheirEscapedNames() {
         var text = "{'b':[{'z':1,'y':{}},[],'s'],'a!':null,'a':{'\\'':2,'':3}}";
         var sorted = "{'a':{'':3,'\\'':2},'a!':null,'b':[{'y':{},'z':1},[],'s']}";
-        assertThat(JsonPrinter.sortMembers(Bytes.of(text.replace('\'', '"'))).text())
+        assertThat(
+                        ByteWriter.collect(
+                                        0,
+                                        out ->
+                                                JsonPrinter.writeSorted(
+                                                        JsonText.of(text.replace('\'', '"'))
+                                                                .value(),
+                                                        out))
+                                .text())
                 .isEqualTo(sorted.replace('\'', '"'));
     }
 }

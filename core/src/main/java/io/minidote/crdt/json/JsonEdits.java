@@ -120,7 +120,7 @@ record JsonEdits(@Nullable EditTree tree, int known) implements Weighed {
         return out.toBytes();
     }
 
-    private static void writeAppended(List<Ranked> edits, ByteWriter out) {
+    static void writeAppended(List<Ranked> edits, ByteWriter out) {
         for (var each : edits) {
             if (each.edit() instanceof JsonEdit.Append(var content)) {
                 out.writeRaw(content);

@@ -65,12 +65,9 @@ record NodeValue(JsonNode node) implements JsonValue {
 
     @Override
     public Bytes text() {
-        if (!node.value().isContainer()) {
-            return scalar().text();
-        }
-        var out = new ByteWriter(Math.toIntExact(length()));
-        writeTo(out);
-        return out.toBytes();
+        return node.value().isContainer() || node.value().isString() && !node.edits.isEmpty()
+                ? ByteWriter.collect(length(), this::writeTo)
+                : scalar().text();
     }
 
     @Override

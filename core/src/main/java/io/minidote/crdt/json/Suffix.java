@@ -4,6 +4,7 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.json.JsonStrings;
+import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /// The text that was appended to a long string, in chunks. An append copies only the last chunk.
@@ -50,6 +51,14 @@ final class Suffix implements Weighed {
         joined.writeRaw(chunk);
         joined.writeRaw(content);
         return new Suffix(before, joined.toBytes(), longer);
+    }
+
+    void writeTo(ByteWriter out) {
+        var chunks = new ArrayDeque<Bytes>();
+        for (var each = this; each != null; each = each.before) {
+            chunks.addFirst(each.chunk);
+        }
+        chunks.forEach(out::writeRaw);
     }
 
     /// @param string with its quotes, like the result

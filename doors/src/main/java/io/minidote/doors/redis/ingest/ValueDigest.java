@@ -3,6 +3,7 @@ package io.minidote.doors.redis.ingest;
 import static io.minidote.doors.redis.types.RedisType.PAGE;
 import static io.minidote.doors.redis.types.RedisType.walk;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
@@ -25,12 +26,15 @@ import io.minidote.doors.redis.data.RedisHyperLogLog;
 import io.minidote.doors.redis.rdb.RdbValue;
 import io.minidote.doors.redis.types.RedisTypes;
 import io.minidote.json.JsonPrinter;
+import io.minidote.json.JsonValue;
+import io.minidote.json.TextValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -85,7 +89,7 @@ public final class ValueDigest {
                 case LAST_ID -> element("last", next(words, 2).getFirst());
                 case GROUP -> ofGroup("group", next(words, 3).subList(0, 2));
                 case PENDING -> ofGroup("pending", next(words, 5).subList(0, 3));
-                case DOCUMENT -> document(words.next());
+                case DOCUMENT -> document(new TextValue(words.next()));
                 case ELEMENTS ->
                         throw new IllegalArgumentException("a payload has whole documents");
                 case CONSUMER, SKIPPED -> words.next();
@@ -118,7 +122,7 @@ public final class ValueDigest {
                                                             .orElse(0)
                                                     : 0));
             case EntryStream stream -> stream(stream);
-            case JsonDocument document -> document(document.value());
+            case JsonDocument document -> document(Objects.requireNonNull(document.root()));
             default -> {
                 if (RedisTypes.of(type).isPresent()) {
                     Description.of(type, object).forEachRemaining(this::add);
@@ -163,8 +167,11 @@ public final class ValueDigest {
     }
 
     /// Redis changes the order of the members when it deletes one.
-    private void document(Bytes text) {
-        element("document", JsonPrinter.sortMembers(text));
+    private void document(JsonValue root) {
+        hash.update("document".getBytes(StandardCharsets.US_ASCII));
+        hash.update(ByteBuffer.allocate(Integer.BYTES).putInt((int) root.exactLength()).array());
+        ByteWriter.stream(root.length(), out -> JsonPrinter.writeSorted(root, out), hash::update);
+        sum += ByteBuffer.wrap(hash.digest()).getLong();
     }
 
     private void listed(Bytes element) {

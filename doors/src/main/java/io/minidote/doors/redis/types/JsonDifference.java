@@ -1,6 +1,9 @@
 package io.minidote.doors.redis.types;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.Claim;
+import io.minidote.budget.MemoryBudget;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonValue;
 import io.minidote.json.TextValue;
@@ -9,10 +12,14 @@ import java.util.LinkedHashSet;
 import java.util.List;
 
 /// The commands that turn a JSON document into a later one, found by comparing the two. A small
-/// value is replaced as a whole. So is one that is shorter than the commands for its changes.
+/// value is replaced as a whole. So is one that is shorter than the commands for its changes, or
+/// whose comparison has no room in the heap.
 final class JsonDifference {
 
     private static final int SMALL = 512;
+
+    /// Two values of this length together always have room.
+    private static final int UNCHECKED = 64 << 10;
 
     /// The bytes of a command without its values, as an estimate.
     private static final int COMMAND_BYTES = 64;
@@ -44,7 +51,23 @@ final class JsonDifference {
         return one.text().compareTo(other.text()) == 0;
     }
 
+    /// Whether the heap has room for the texts of both values, and for lists of their children.
+    private static boolean hasRoom(JsonValue old, JsonValue value) {
+        var length = old.length() + value.length();
+        return length < UNCHECKED
+                || FreeHeap.budget()
+                        .fits(
+                                Claim.REQUEST,
+                                2 * length
+                                        + (long) MemoryBudget.ELEMENT
+                                                * (old.size() + value.size()));
+    }
+
     private void compare(JsonPlace place, JsonValue old, JsonValue value) {
+        if (!hasRoom(old, value)) {
+            add("JSON.SET", place, value);
+            return;
+        }
         if (isSame(old, value)) {
             return;
         }
@@ -63,7 +86,7 @@ final class JsonDifference {
         if (!isDone || bytes > most) {
             bytes = start;
             commands.subList(before, commands.size()).clear();
-            add("JSON.SET", place, value.text());
+            add("JSON.SET", place, value);
         }
     }
 
@@ -71,7 +94,13 @@ final class JsonDifference {
         commands.add(new Command(name, place, List.of(values)));
         bytes += COMMAND_BYTES;
         for (var value : values) {
-            bytes += WORD_BYTES + (value instanceof Bytes text ? text.length() : 0);
+            bytes +=
+                    WORD_BYTES
+                            + switch (value) {
+                                case Bytes text -> text.length();
+                                case JsonValue json -> json.length();
+                                default -> 0;
+                            };
         }
     }
 
@@ -104,7 +133,7 @@ final class JsonDifference {
                 if (removed.remove(name)) {
                     add("JSON.DEL", place.member(name)); // it has moved behind other members
                 }
-                add("JSON.SET", place.member(name), each.value().text());
+                add("JSON.SET", place.member(name), each.value());
             }
             if (bytes + (long) COMMAND_BYTES * removed.size() > most
                     || commands.size() > before && !isPlain(name)) {

@@ -7,6 +7,7 @@ import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.doors.redis.command.KeyEvent;
 import io.minidote.doors.redis.rdb.RdbDocument;
+import io.minidote.json.JsonValue;
 import java.util.Objects;
 
 /// JSON documents, which Redis keeps in a type of its module ReJSON.
@@ -57,7 +58,7 @@ public final class JsonKeys extends RedisType<JsonDocument, JsonOperation, JsonE
         out.begin(MODULE_IN_RDB);
         out.number(RdbDocument.TEXT_ID);
         out.number(RdbDocument.STRING);
-        out.string(document.value());
+        out.string(root(document));
         out.number(RdbDocument.END);
     }
 
@@ -68,14 +69,14 @@ public final class JsonKeys extends RedisType<JsonDocument, JsonOperation, JsonE
 
     @Override
     public void complete(JsonDocument document, RdbOutput.Dialect file, KeyCommands out) {
-        out.command("JSON.SET", "$", document.value());
+        out.command("JSON.SET", "$", root(document));
         out.writeExpiry(false);
     }
 
     @Override
     public void create(JsonDocument document, KeyCommands out) {
         out.command("UNLINK");
-        out.command("JSON.SET", "$", document.value());
+        out.command("JSON.SET", "$", root(document));
     }
 
     /// The paths of effects are not those of clients, so the documents are compared.
@@ -85,8 +86,11 @@ public final class JsonKeys extends RedisType<JsonDocument, JsonOperation, JsonE
     @Override
     public boolean writeDifference(
             JsonDocument old, JsonDocument document, Changes changes, KeyCommands out) {
-        JsonDifference.write(
-                Objects.requireNonNull(old.root()), Objects.requireNonNull(document.root()), out);
+        JsonDifference.write(root(old), root(document), out);
         return true;
+    }
+
+    private static JsonValue root(JsonDocument document) {
+        return Objects.requireNonNull(document.root());
     }
 }

@@ -1,6 +1,9 @@
 package io.minidote.doors.redis.types;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.json.JsonValue;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
@@ -32,14 +35,22 @@ public final class Output {
     }
 
     public void write(Bytes bytes) {
-        for (var at = 0; at < bytes.length(); ) {
+        write(bytes.asBuffer());
+    }
+
+    /// Writes the text without a copy of all of it.
+    void write(JsonValue value) {
+        ByteWriter.stream(value.length(), value::writeTo, this::write);
+    }
+
+    private void write(ByteBuffer bytes) {
+        while (bytes.hasRemaining()) {
             if (used == CHUNK) {
                 flush();
             }
-            var length = Math.min(CHUNK - used, bytes.length() - at);
-            bytes.copyTo(at, at + length, buffer, used);
+            var length = Math.min(CHUNK - used, bytes.remaining());
+            bytes.get(buffer, used, length);
             used += length;
-            at += length;
         }
     }
 
@@ -49,13 +60,18 @@ public final class Output {
 
     /// Writes an array of RESP.
     ///
-    /// @param words [Bytes], or values whose `toString` is the word
+    /// @param words [Bytes], [JsonValue]s, or values whose `toString` is the word
     public void command(Object... words) {
         length('*', words.length);
         for (var word : words) {
-            var bytes = word instanceof Bytes given ? given : Bytes.of(word.toString());
-            length('$', bytes.length());
-            write(bytes);
+            if (word instanceof JsonValue value) {
+                length('$', Math.toIntExact(value.exactLength()));
+                write(value);
+            } else {
+                var bytes = word instanceof Bytes given ? given : Bytes.of(word.toString());
+                length('$', bytes.length());
+                write(bytes);
+            }
             write('\r');
             write('\n');
         }

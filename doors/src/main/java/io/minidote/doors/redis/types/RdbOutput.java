@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.types;
 
 import io.minidote.base.Bytes;
+import io.minidote.json.JsonValue;
 import io.minidote.state.Location;
 import java.util.OptionalLong;
 
@@ -99,6 +100,11 @@ public final class RdbOutput {
     public void string(Bytes bytes) {
         number(bytes.length());
         out.write(bytes);
+    }
+
+    void string(JsonValue value) {
+        number(value.exactLength());
+        out.write(value);
     }
 
     /// Writes an unsigned number in 1, 2, 5 or 9 bytes.
