@@ -12,7 +12,7 @@ import java.util.function.ToLongBiFunction;
 /// @param voters `strong.voters`: the names of the nodes that may vote; all may if it is empty
 /// @param snapshotEntries number of entries after which the log is pruned
 /// @param fileBytes the room that a new file has for entries. The log is also pruned after entries
-///   of this size
+///   of this size, and memory keeps at most this size of the pruned ones
 /// @param fence [GroupEntry#fence], unless the simulator breaks it
 public record GroupOptions(
         List<String> voters,

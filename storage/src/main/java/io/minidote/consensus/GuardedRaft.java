@@ -70,6 +70,7 @@ final class GuardedRaft implements Transport {
     private final Group.Host host;
     private final CountedEntries entries;
     private final RaftNode raft;
+    private final CoveredEntries covered;
     private Future<?> handOver = CompletableFuture.completedFuture(true);
 
     /// The messages that wait for the end of the pause. A later one to the same seat replaces them.
@@ -125,11 +126,18 @@ final class GuardedRaft implements Transport {
                         .setStore(store)
                         .setTransport(this)
                         .setStateMachine(entries)
-                        .setRaftNodeReportListener(_ -> hasChanged = true)
+                        .setRaftNodeReportListener(_ -> onReport())
                         .build();
+        covered = new CoveredEntries(raft, options.fileBytes());
         ledTerm = term();
         var _ = raft.start();
         tasks.runReady();
+    }
+
+    /// MicroRaft also reports each snapshot.
+    private void onReport() {
+        hasChanged = true;
+        covered.prune();
     }
 
     SeatStore store() {

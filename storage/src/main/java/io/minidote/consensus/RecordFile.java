@@ -1,5 +1,6 @@
 package io.minidote.consensus;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.MalformedBytes;
 import io.minidote.storage.CorruptFile;
@@ -8,8 +9,9 @@ import io.minidote.storage.DiskFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /// A file of checksummed records, each of which is synced before the next is written.
@@ -23,6 +25,9 @@ final class RecordFile implements Closeable {
     private static final String DRAFT = NAME + ".new";
     private static final int HEADER = 12;
 
+    /// The most bytes of one write, and of one read in a search.
+    private static final int STEP = 256 << 10;
+
     private final DiskFile file;
     private final long size;
     private long end;
@@ -33,39 +38,57 @@ final class RecordFile implements Closeable {
         this.end = end;
     }
 
-    /// Replaces the file in one step by one with a single record and `room` bytes for more.
-    static RecordFile replace(Disk disk, Bytes first, long room) throws IOException {
+    /// Replaces the file in one step by one with these records and `room` bytes for more.
+    static RecordFile replace(Disk disk, List<? extends ByteWriter> records, long room)
+            throws IOException {
         if (disk.list().contains(DRAFT)) {
             disk.delete(DRAFT);
             disk.sync();
         }
-        var size = first.length() + 2L * HEADER + room;
+        var end = records.stream().mapToLong(each -> HEADER + each.length()).sum();
+        var size = end + HEADER + room;
         try (var draft = new RecordFile(disk.create(DRAFT, size), size, 0)) {
-            draft.append(first);
+            for (var record : records) {
+                draft.append(record);
+            }
         }
         disk.rename(DRAFT, NAME);
         disk.sync();
-        return new RecordFile(disk.open(NAME), size, (long) HEADER + first.length());
+        return new RecordFile(disk.open(NAME), size, end);
     }
 
     boolean hasRoomFor(int length) {
         return end + length + 2L * HEADER <= size;
     }
 
-    void append(Bytes content) throws IOException {
-        write(content);
+    /// Empties the writer. Its large values are not copied as a whole.
+    void append(ByteWriter content) throws IOException {
+        var length = content.length();
+        var parts = new ArrayList<ByteBuffer>();
+        content.moveTo(parts::add); // they stay valid until its next write
+        write(parts, length);
         file.sync();
-        end += HEADER + content.length();
-        write(Bytes.EMPTY);
+        end += HEADER + length;
+        write(List.of(), 0);
     }
 
-    private void write(Bytes content) throws IOException {
-        var checksum = checksum(content.asBuffer());
-        var record = ByteBuffer.allocate(HEADER + content.length());
-        record.putInt(content.length())
-                .putInt(checksum)
-                .putInt(checksum(end, content.length(), checksum));
-        file.write(end, record.put(content.asBuffer()).flip());
+    private void write(List<ByteBuffer> parts, int length) throws IOException {
+        var crc = new CRC32C();
+        parts.forEach(part -> crc.update(part.duplicate()));
+        var checksum = (int) crc.getValue();
+        var step = ByteBuffer.allocate(Math.min(STEP, HEADER + length));
+        step.putInt(length).putInt(checksum).putInt(checksum(end, length, checksum));
+        var at = end;
+        for (var part : parts) {
+            while (part.remaining() > step.remaining()) {
+                var fitting = part.slice(part.position(), step.remaining());
+                part.position(part.position() + fitting.limit());
+                file.write(at, step.put(fitting).flip());
+                at += step.clear().capacity();
+            }
+            step.put(part);
+        }
+        file.write(at, step.flip());
     }
 
     /// Hands each record of the file, if it exists, to `reader`.
@@ -75,31 +98,52 @@ final class RecordFile implements Closeable {
         if (!disk.list().contains(NAME)) {
             return;
         }
-        ByteBuffer bytes;
         try (var file = disk.open(NAME)) {
-            bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-            file.read(0, bytes);
-        }
-        var at = 0;
-        for (; isWhole(bytes, at); at += HEADER + bytes.getInt(at)) {
-            try {
-                reader.accept(Bytes.from(bytes, at + HEADER, bytes.getInt(at)));
-            } catch (MalformedBytes malformed) {
-                throw damaged(disk, at, String.valueOf(malformed.getMessage()));
+            var at = 0L;
+            while (true) {
+                var header = read(file, at, HEADER);
+                var length = isHeader(header, 0, at) ? header.getInt(0) : 0;
+                var next = at + HEADER + length;
+                if (next > file.size()) {
+                    throw damaged(disk, at, "the file has lost its end");
+                }
+                var content = read(file, at + HEADER, length);
+                if (length == 0 || header.getInt(4) != checksum(content)) {
+                    if (at == 0 || hasHeader(file, next)) {
+                        throw damaged(disk, at, "a synced record has a wrong checksum");
+                    }
+                    return;
+                }
+                try {
+                    reader.accept(Bytes.owning(content.array()));
+                } catch (MalformedBytes malformed) {
+                    throw damaged(disk, at, String.valueOf(malformed.getMessage()));
+                }
+                at = next;
             }
-        }
-        var length = isHeader(bytes, at) ? bytes.getInt(at) : 0;
-        if ((long) at + HEADER + length > bytes.limit()) {
-            throw damaged(disk, at, "the file has lost its end");
-        }
-        if (at == 0
-                || IntStream.range(at + HEADER + length, bytes.limit())
-                        .anyMatch(later -> isHeader(bytes, later))) {
-            throw damaged(disk, at, "a synced record has a wrong checksum");
         }
     }
 
-    private static CorruptFile damaged(Disk disk, int at, String why) {
+    /// Fewer bytes at the end of the file.
+    private static ByteBuffer read(DiskFile file, long at, int length) throws IOException {
+        var bytes = ByteBuffer.allocate(length);
+        var count = file.read(at, bytes);
+        return bytes.position(0).limit(count);
+    }
+
+    private static boolean hasHeader(DiskFile file, long from) throws IOException {
+        for (var at = from; at < file.size(); at += STEP) {
+            var bytes = read(file, at, (int) Math.min(STEP + HEADER, file.size() - at));
+            for (var i = 0; i < bytes.limit(); i++) {
+                if (isHeader(bytes, i, at + i)) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static CorruptFile damaged(Disk disk, long at, String why) {
         return new CorruptFile(
                 disk.path(NAME),
                 at,
@@ -107,18 +151,12 @@ final class RecordFile implements Closeable {
                         + "; delete this file, and a majority of the other voters admits the node again");
     }
 
-    private static boolean isWhole(ByteBuffer bytes, int at) {
-        return isHeader(bytes, at)
-                && bytes.getInt(at) > 0
-                && bytes.getInt(at) <= bytes.limit() - at - HEADER
-                && bytes.getInt(at + 4) == checksum(bytes.slice(at + HEADER, bytes.getInt(at)));
-    }
-
-    private static boolean isHeader(ByteBuffer bytes, int at) {
+    /// @param offset the place of `at` in the file
+    private static boolean isHeader(ByteBuffer bytes, int at, long offset) {
         return at <= bytes.limit() - HEADER
                 && bytes.getInt(at + 8) != 0
                 && bytes.getInt(at) >= 0
-                && bytes.getInt(at + 8) == checksum(at, bytes.getInt(at), bytes.getInt(at + 4));
+                && bytes.getInt(at + 8) == checksum(offset, bytes.getInt(at), bytes.getInt(at + 4));
     }
 
     /// Never 0, so that unwritten room holds no header.

@@ -9,12 +9,14 @@ import io.microraft.model.persistence.RaftEndpointPersistentState;
 import io.microraft.model.persistence.RaftTermPersistentState;
 import io.microraft.persistence.RaftStore;
 import io.microraft.persistence.RestoredRaftState;
+import io.minidote.base.ByteWriter;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
 import io.minidote.storage.Disk;
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -218,7 +220,7 @@ final class SeatStore implements RaftStore, Closeable {
         }
         try {
             if (file != null && file.hasRoomFor(changes.length())) {
-                file.append(changes.toBytes());
+                file.append(changes);
             } else {
                 rewrite();
             }
@@ -238,9 +240,19 @@ final class SeatStore implements RaftStore, Closeable {
         if (!snapshot.isEmpty()) {
             writeSnapshot();
         }
-        entries.values().forEach(this::writeEntry);
+        // A start holds one record at a time.
+        var records = new ArrayList<>(List.of(changes));
+        for (var entry : entries.values()) {
+            if (changes.length() > ByteWriter.LARGE) {
+                changes = new CausalWriter();
+                records.add(changes);
+            }
+            writeEntry(entry);
+        }
         close();
-        file = RecordFile.replace(disk, changes.toBytes(), (long) room + changes.length());
+        file =
+                RecordFile.replace(
+                        disk, records, room + records.stream().mapToLong(ByteWriter::length).sum());
     }
 
     private void writeVoting() {

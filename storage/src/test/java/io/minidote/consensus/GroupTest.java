@@ -243,6 +243,38 @@ class GroupTest {
         assertThat(groups.join("b").settledVoters()).isEqualTo("ab");
     }
 
+    /// A leader that still had the missed entries would send all of them.
+    @Test
+    void memoryKeepsFewLargeEntriesBehindASnapshot() throws IOException {
+        groups.options = new GroupOptions(List.of(), 4096, 50_000);
+        groups.join("abc").settledVoters();
+        groups.node("c").isCut = true;
+        groups.padding = 20_000;
+        assertThat(groups.run(10_000)).isGreaterThan(40);
+        groups.node("c").isCut = false;
+        groups.proposes = false;
+        groups.bytesPerMilli = 1000;
+        groups.run(10_000);
+        assertThat(groups.node("c").last).isEqualTo(groups.leader().last);
+        assertThat(groups.slowBytes).isLessThan(10L * groups.padding);
+    }
+
+    @Test
+    void voterCatchesUpWithALeaderThatRestartedBetweenEarlySnapshots() throws IOException {
+        groups.options = new GroupOptions(List.of(), 4096, 50_000);
+        groups.join("abc").settledVoters();
+        groups.node("c").isCut = true;
+        groups.padding = 20_000;
+        groups.run(3000);
+        groups.node("a").restart();
+        groups.node("b").restart();
+        assertThat(groups.run(8000)).isGreaterThan(10);
+        groups.node("c").isCut = false;
+        groups.proposes = false;
+        groups.run(10_000);
+        assertThat(groups.node("c").last).isEqualTo(groups.leader().last);
+    }
+
     @Test
     void logIsPruned() throws IOException {
         assertThat(groups.join("a").run(100_000)).isEqualTo(1000);

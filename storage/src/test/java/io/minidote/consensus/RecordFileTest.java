@@ -3,6 +3,7 @@ package io.minidote.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.storage.ArrayDisk;
 import io.minidote.storage.CorruptFile;
@@ -10,6 +11,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class RecordFileTest {
@@ -53,10 +56,34 @@ class RecordFileTest {
         }
     }
 
+    @Test
+    void largeRecordsAreReadAndCheckedInSteps() throws IOException {
+        var random = new Random(1);
+        var records =
+                IntStream.of((256 << 10) - 12, 3 << 20, 256 << 10, 1)
+                        .mapToObj(length -> {
+                            var content = new byte[length];
+                            random.nextBytes(content);
+                            return Bytes.owning(content);
+                        })
+                        .toList();
+        RecordFile.replace(disk, records.stream().map(RecordFileTest::writer).toList(), 0).close();
+        var whole = disk.content(RecordFile.NAME);
+        assertThat(read(whole)).isEqualTo(records);
+        whole[256 << 10] ^= 1; // the length of the second record
+        assertThatThrownBy(() -> read(whole)).isInstanceOf(CorruptFile.class);
+    }
+
+    private static ByteWriter writer(Bytes content) {
+        var out = new ByteWriter();
+        out.writeRaw(content);
+        return out;
+    }
+
     private byte[] written(int count) throws IOException {
-        try (var file = RecordFile.replace(disk, RECORDS.getFirst(), 100)) {
+        try (var file = RecordFile.replace(disk, List.of(writer(RECORDS.getFirst())), 100)) {
             for (var record : RECORDS.subList(1, count)) {
-                file.append(record);
+                file.append(writer(record));
             }
         }
         return disk.content(RecordFile.NAME);
