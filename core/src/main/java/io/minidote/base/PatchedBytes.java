@@ -63,7 +63,7 @@ public final class PatchedBytes {
         return slice(0, length);
     }
 
-    /// ByteCopies a range to the start of `target`, with zeros beyond the end.
+    /// Copies a range to the start of `target`, with zeros beyond the end.
     public void copyTo(int from, int to, byte[] target) {
         var copied = copyBase(from, to, target);
         Arrays.fill(target, copied, to - from, (byte) 0);
@@ -99,6 +99,13 @@ public final class PatchedBytes {
     /// Overwrites the bytes from `offset` on. Zeros fill a gap before it.
     public PatchedBytes with(int offset, Bytes range) {
         var end = Math.addExact(offset, range.length());
+        if (range.length() > Math.max(ByteWriter.LARGE, Math.max(length, end) / 2)) {
+            // Pages would take about as much memory, and whole() would copy them again.
+            var all = new byte[Math.max(length, end)];
+            copyTo(0, length, all);
+            range.copyTo(all, offset);
+            return of(Bytes.owning(all));
+        }
         var node = root;
         var bits = rootBits;
         for (; end > 1L << bits; bits += BRANCH_BITS) {

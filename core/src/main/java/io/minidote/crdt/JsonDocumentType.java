@@ -15,6 +15,7 @@ import io.minidote.image.ImageWriter;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue;
+import io.minidote.json.TextValue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -152,18 +153,24 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
         }
 
         private static void assign(JsonValue value, List<Bytes> steps, Pieces.Sink sink) {
-            sink.add(Verb.ASSIGN, words(start(value, sink), steps));
+            sink.add(Verb.ASSIGN, words(start(value, sink).text(), steps));
             fill(value, steps, sink);
         }
 
         private static void append(List<Child> elements, List<Bytes> steps, Pieces.Sink sink) {
-            var array = new ByteWriter();
-            for (var element : elements) {
-                array.writeByte(array.length() == 0 ? '[' : ',');
-                array.writeRaw(start(element.value, sink));
-            }
-            array.writeByte(']');
-            sink.add(Verb.APPEND, words(array.toBytes(), steps));
+            var length =
+                    elements.stream().mapToLong(each -> start(each.value, sink).length() + 1).sum();
+            var array =
+                    ByteWriter.collect(
+                            length + 1,
+                            out -> {
+                                for (var element : elements) {
+                                    out.writeByte(out.total() == 0 ? '[' : ',');
+                                    start(element.value, sink).writeTo(out);
+                                }
+                                out.writeByte(']');
+                            });
+            sink.add(Verb.APPEND, words(array, steps));
             var first = elements.getFirst(); // a divided element is alone
             fill(first.value, inside(steps, first), sink);
         }
@@ -175,11 +182,11 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
                             || value.length() / MEMBER >= value.size());
         }
 
-        /// The text of a value, without the children that [#fill] adds.
-        private static Bytes start(JsonValue value, Pieces.Sink sink) {
+        /// A value without the children that [#fill] adds.
+        private static JsonValue start(JsonValue value, Pieces.Sink sink) {
             return isDivided(value, sink)
-                    ? Bytes.of(value.kind() == JsonValue.Kind.ARRAY ? "[]" : "{}")
-                    : value.text();
+                    ? new TextValue(Bytes.of(value.kind() == JsonValue.Kind.ARRAY ? "[]" : "{}"))
+                    : value;
         }
 
         private static void fill(JsonValue value, List<Bytes> steps, Pieces.Sink sink) {

@@ -9,6 +9,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -53,6 +54,20 @@ public record StreamEntry(StreamId id, ReplicaId replica, long counter, DotSet h
     /// The names and values of its fields, alternating.
     public List<Bytes> words() {
         return unpack(packed);
+    }
+
+    /// The same without copies.
+    public List<ByteBuffer> wordViews() {
+        var all = packed.asBuffer();
+        var words = new ArrayList<ByteBuffer>();
+        for (var in = new ByteReader(packed); in.remaining() > 0; ) {
+            var from = in.position();
+            var length = (int) in.readVarint();
+            words.add(all.slice(in.position(), length));
+            in.returnTo(from);
+            in.skipBytes();
+        }
+        return words;
     }
 
     public Dot dot() {

@@ -72,10 +72,7 @@ final class JsonParser {
         if (!mayRepeatNames) {
             return new JsonText(compact, deepest);
         }
-        var distinct = new ByteWriter(compact.length());
-        // A repeated name keeps its first place and gets its last value.
-        Texts.rewrite(new TextValue(compact), distinct);
-        return JsonText.of(new TextValue(distinct.toBytes()));
+        return JsonText.of(new TextValue(DistinctNames.of(compact)));
     }
 
     /// The next byte that is no space; -1 at the end.

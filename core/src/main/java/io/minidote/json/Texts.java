@@ -2,7 +2,6 @@ package io.minidote.json;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import java.util.LinkedHashMap;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the ends of values in compact text that is known to be valid.
@@ -124,31 +123,6 @@ public final class Texts {
             out.writeByte('"');
             out.writeByte(':');
         }
-    }
-
-    /// Writes a value without repeated names in its objects.
-    static void rewrite(TextValue value, ByteWriter out) {
-        if (!isContainer(value.all(), value.from())) {
-            value.writeTo(out);
-            return;
-        }
-        var isObject = value.kind() == JsonValue.Kind.OBJECT;
-        var members = new LinkedHashMap<Bytes, TextValue>();
-        var count = 0;
-        out.writeByte(isObject ? '{' : '[');
-        for (var each = value.children(); each.next(); ) {
-            if (isObject) {
-                members.put(each.escapedName(), each.value());
-            } else {
-                writeStart(count++ > 0, null, out);
-                rewrite(each.value(), out);
-            }
-        }
-        for (var member : members.entrySet()) {
-            writeStart(count++ > 0, member.getKey(), out);
-            rewrite(member.getValue(), out);
-        }
-        out.writeByte(isObject ? '}' : ']');
     }
 
     public static boolean isContainer(Bytes text, int at) {

@@ -1,5 +1,6 @@
 package io.minidote.crdt.json;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -47,6 +48,20 @@ record Assigned(
     /// The text with its suffix.
     Bytes whole() {
         return suffix == null ? text : suffix.behind(text);
+    }
+
+    /// Writes [#whole] without a copy, and with the appends among some edits of a string.
+    void writeText(JsonEdits edits, ByteWriter out) {
+        if (length() == text.length() && edits.isEmpty()) {
+            out.writeRaw(text);
+            return;
+        }
+        out.writeRaw(text, 0, text.length() - 1);
+        if (suffix != null) {
+            suffix.writeTo(out);
+        }
+        edits.writeAppended(out);
+        out.writeByte('"');
     }
 
     /// Of [#whole].

@@ -113,14 +113,21 @@ record JsonEdits(@Nullable EditTree tree, int known) implements Weighed {
     }
 
     private Bytes appendTo(Bytes string) {
-        var out = new ByteWriter(Math.toIntExact(string.length() + tally().appended()));
-        out.writeRaw(string, 0, string.length() - 1);
-        writeAppended(list(), out);
-        out.writeByte('"');
-        return out.toBytes();
+        return ByteWriter.collect(
+                string.length() + tally().appended(),
+                out -> {
+                    out.writeRaw(string, 0, string.length() - 1);
+                    writeAppended(out);
+                    out.writeByte('"');
+                });
     }
 
-    static void writeAppended(List<Ranked> edits, ByteWriter out) {
+    /// Unpacks one block at a time.
+    void writeAppended(ByteWriter out) {
+        LeafTree.list(tree).forEach(block -> writeAppended(block.firstLeaf().list(), out));
+    }
+
+    private static void writeAppended(List<Ranked> edits, ByteWriter out) {
         for (var each : edits) {
             if (each.edit() instanceof JsonEdit.Append(var content)) {
                 out.writeRaw(content);
@@ -197,7 +204,8 @@ record JsonEdits(@Nullable EditTree tree, int known) implements Weighed {
             var edits = LeafTree.leaf(tree, at).firstLeaf().list();
             var start = 0;
             for (var i = 0; i < edits.size(); i++) {
-                var isStable = folded.isEmpty() && i < known || stable.contains(edits.get(i).dot());
+                var isStable =
+                        at == 0 && start == 0 && i < known || stable.contains(edits.get(i).dot());
                 var endsRank =
                         i + 1 == edits.size() || edits.get(i + 1).rank() > edits.get(i).rank();
                 if (!isStable || endsRank && !stable.contains(value.dot())) {
@@ -212,6 +220,10 @@ record JsonEdits(@Nullable EditTree tree, int known) implements Weighed {
                     folded.addAll(edits.subList(start, i + 1));
                     start = i + 1;
                 }
+            }
+            if (value.isString()) { // its appends may be long
+                value = foldInto(value, folded);
+                folded.clear();
             }
         }
         return new Folded(foldInto(value, folded), NONE);

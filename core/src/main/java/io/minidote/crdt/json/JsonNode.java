@@ -422,13 +422,8 @@ final class JsonNode implements Siblings {
 
     void writeValue(ByteWriter out) {
         var text = value().text();
-        if (value().isString() && valueLength() > text.length()) {
-            out.writeRaw(text, 0, text.length() - 1);
-            if (value().suffix() instanceof Suffix suffix) {
-                suffix.writeTo(out);
-            }
-            JsonEdits.writeAppended(edits.list(), out);
-            out.writeByte('"');
+        if (value().isString()) {
+            value().writeText(edits, out);
             return;
         }
         if (!value().isContainer()) {

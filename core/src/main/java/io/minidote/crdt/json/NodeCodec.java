@@ -102,7 +102,8 @@ final class NodeCodec {
 
     static void writeValue(Assigned value, PathStep step, CausalWriter out) {
         writeHead(value, step, out);
-        out.writeBytes(value.whole());
+        out.writeVarint(value.length());
+        value.writeText(JsonEdits.NONE, out);
     }
 
     /// Writes a value without its text.

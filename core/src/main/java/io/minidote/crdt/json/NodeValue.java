@@ -55,7 +55,7 @@ record NodeValue(JsonNode node) implements JsonValue {
 
     @Override
     public Bytes string() {
-        return scalar().string();
+        return new TextValue(text()).string();
     }
 
     @Override

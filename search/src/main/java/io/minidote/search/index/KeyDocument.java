@@ -15,6 +15,7 @@ import io.minidote.search.schema.Words;
 import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.apache.lucene.document.BinaryDocValuesField;
 import org.apache.lucene.document.DoubleDocValuesField;
 import org.apache.lucene.document.DoubleField;
@@ -64,7 +65,7 @@ public final class KeyDocument {
                 if (definition.isJson()) {
                     var matches = source.select(attribute.path());
                     out.writeVarint(matches.size());
-                    matches.forEach(match -> out.writeLong(match.value().text().hash(seed)));
+                    matches.forEach(match -> out.writeLong(hash(match.value(), seed)));
                 } else {
                     var value = source.field(attribute.identifier());
                     out.writeLong(value == null ? ABSENT : value.hash(seed));
@@ -74,6 +75,15 @@ public final class KeyDocument {
             out.writeText(failed.getMessage());
         }
         return out.toBytes().hash(seed) | 1;
+    }
+
+    private static long hash(JsonValue value, long seed) {
+        if (value.length() <= MOST_BYTES) {
+            return value.text().hash(seed);
+        }
+        var checksum = new CRC32C();
+        return ByteWriter.stream(value.length(), value::writeTo, checksum::update) << Integer.SIZE
+                | checksum.getValue();
     }
 
     static List<Field> of(Definition definition, Source source, long fingerprint) {
@@ -138,11 +148,13 @@ public final class KeyDocument {
             return;
         }
         if (attribute.type() != Attribute.Type.VECTOR) {
+            count(stored != null ? stored.length() : 0);
+            var values = stored != null ? List.of(stored) : scalars(attribute, matches);
             LeafColumn.write(
                     attribute,
                     stored != null ? new Value.Text(stored) : Value.of(matches.getFirst().value()),
                     fields);
-            add(attribute, stored != null ? List.of(stored) : scalars(attribute, matches));
+            add(attribute, values);
         } else if (stored != null) {
             add(attribute, attribute.space().decode(stored, "The vector's"));
         } else if (matches.getFirst().value().kind() != JsonValue.Kind.NULL) {
@@ -159,12 +171,6 @@ public final class KeyDocument {
     private void add(Attribute attribute, List<Bytes> values) {
         if (values.isEmpty()) {
             return;
-        }
-        for (var value : values) {
-            bytes += value.length();
-        }
-        if (bytes > MOST_BYTES) {
-            throw SearchException.invalid("A document has at most 4 MiB of indexed text");
         }
         if (fields.size() > MOST_VALUES) {
             throw tooManyValues();
@@ -204,6 +210,14 @@ public final class KeyDocument {
         }
     }
 
+    /// Precedes the copy of a value.
+    private void count(long more) {
+        bytes += more;
+        if (bytes > MOST_BYTES) {
+            throw SearchException.invalid("A document has at most 4 MiB of indexed text");
+        }
+    }
+
     private static double number(Bytes value) {
         return value.number()
                         .orElseThrow(
@@ -211,7 +225,7 @@ public final class KeyDocument {
                 + 0.0;
     }
 
-    private static List<Bytes> scalars(Attribute attribute, List<Match> matches) {
+    private List<Bytes> scalars(Attribute attribute, List<Match> matches) {
         var values = new ArrayList<Bytes>();
         for (var match : matches) {
             if (match.value().kind() == JsonValue.Kind.ARRAY) {
@@ -225,17 +239,19 @@ public final class KeyDocument {
         return values;
     }
 
-    private static void addScalar(Attribute attribute, JsonValue value, List<Bytes> values) {
+    private void addScalar(Attribute attribute, JsonValue value, List<Bytes> values) {
         if (values.size() > MOST_VALUES) {
             throw tooManyValues();
         }
         var kind = value.kind();
         var isNumeric = attribute.type() == Attribute.Type.NUMERIC;
         if (kind == JsonValue.Kind.STRING && !isNumeric) {
+            count(value.stringLength());
             values.add(value.string());
         } else if (kind.isNumber() && isNumeric
                 || kind == JsonValue.Kind.BOOLEAN && attribute.type() == Attribute.Type.TAG) {
             values.add(value.text());
+            count(values.getLast().length());
         } else if (kind != JsonValue.Kind.NULL) {
             throw SearchException.invalid(
                     "Invalid JSON type: %s for the %s field `%s`",

@@ -86,7 +86,7 @@ public final class RestoreCommands {
         if (due < 0) {
             return Errors.NOT_AN_INTEGER;
         }
-        FreeHeap.require(COPIES * request.from(4).stream().mapToLong(Bytes::length).sum());
+        requireRoom(request.from(4));
         return Portion.read(joined(request.from(4)))
                 .map(portion -> restore(writing, request.word(1), request.word(2), due, portion))
                 .orElseGet(() ->
@@ -98,9 +98,13 @@ public final class RestoreCommands {
         if (words.size() == 1) {
             return words.getFirst();
         }
-        var out = new ByteWriter();
-        words.forEach(out::writeRaw);
-        return out.toBytes();
+        FreeHeap.require(words.stream().mapToLong(Bytes::length).sum());
+        return ByteWriter.joined(words.toArray(Bytes[]::new));
+    }
+
+    /// Precedes the writing of some data.
+    public static void requireRoom(List<Bytes> data) {
+        FreeHeap.require(COPIES * data.stream().mapToLong(Bytes::length).sum());
     }
 
     /// Each portion sets the expiry, so a key that expires between two portions leaves no rest.

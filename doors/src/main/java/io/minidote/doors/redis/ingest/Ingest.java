@@ -252,6 +252,7 @@ public final class Ingest {
         if (hold.isEmpty()) {
             return Errors.NOT_AN_INTEGER;
         }
+        RestoreCommands.requireRoom(request.from(5));
         if (hold.getAsLong() >= 0) {
             if (writing.level() < 2) {
                 return Answer.error(

@@ -32,6 +32,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
@@ -136,7 +137,7 @@ public final class ValueDigest {
     private void stream(EntryStream stream) {
         for (var from = Optional.of(StreamId.ZERO); from.isPresent(); ) {
             var page = stream.range(from.get(), StreamId.GREATEST, PAGE);
-            page.forEach(entry -> entry(word(entry.id()), entry.words()));
+            page.forEach(entry -> element("entry " + entry.id(), entry.wordViews()));
             from = page.size() < PAGE ? Optional.empty() : page.getLast().id().next();
         }
         element("last", word(stream.lastId()));
@@ -201,10 +202,14 @@ public final class ValueDigest {
     }
 
     private void element(String kind, Bytes... words) {
+        element(kind, Arrays.stream(words).map(Bytes::asBuffer).toList());
+    }
+
+    private void element(String kind, List<ByteBuffer> words) {
         hash.update(kind.getBytes(StandardCharsets.US_ASCII));
         for (var word : words) {
-            hash.update(ByteBuffer.allocate(Integer.BYTES).putInt(word.length()).array());
-            hash.update(word.asBuffer());
+            hash.update(ByteBuffer.allocate(Integer.BYTES).putInt(word.remaining()).array());
+            hash.update(word);
         }
         sum += ByteBuffer.wrap(hash.digest()).getLong();
     }

@@ -2,6 +2,7 @@ package io.minidote.doors.redis.types;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.PatchedBytes;
 import io.minidote.clock.Dot;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.Registers;
@@ -54,7 +55,8 @@ public final class HyperLogLogKeys
     @Override
     public boolean writeDifference(
             HyperLogLog old, HyperLogLog log, Changes changes, KeyCommands out) {
-        return StringKeys.overwrite(out, string(old), string(log));
+        return StringKeys.overwrite(
+                out, PatchedBytes.of(string(old)), PatchedBytes.of(string(log)));
     }
 
     private static Bytes string(HyperLogLog log) {

@@ -43,7 +43,7 @@ public final class Output {
         ByteWriter.stream(value.length(), value::writeTo, this::write);
     }
 
-    private void write(ByteBuffer bytes) {
+    void write(ByteBuffer bytes) {
         while (bytes.hasRemaining()) {
             if (used == CHUNK) {
                 flush();
@@ -60,7 +60,7 @@ public final class Output {
 
     /// Writes an array of RESP.
     ///
-    /// @param words [Bytes], [JsonValue]s, or values whose `toString` is the word
+    /// @param words [Bytes], [ByteBuffer]s, [JsonValue]s, or values whose `toString` is the word
     public void command(Object... words) {
         length('*', words.length);
         for (var word : words) {
@@ -68,8 +68,13 @@ public final class Output {
                 length('$', Math.toIntExact(value.exactLength()));
                 write(value);
             } else {
-                var bytes = word instanceof Bytes given ? given : Bytes.of(word.toString());
-                length('$', bytes.length());
+                var bytes =
+                        switch (word) {
+                            case Bytes given -> given.asBuffer();
+                            case ByteBuffer given -> given;
+                            default -> Bytes.of(word.toString()).asBuffer();
+                        };
+                length('$', bytes.remaining());
                 write(bytes);
             }
             write('\r');

@@ -3,6 +3,8 @@ package io.minidote.doors.redis.types;
 import io.minidote.base.Bytes;
 import io.minidote.json.JsonValue;
 import io.minidote.state.Location;
+import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.OptionalLong;
 
 /// The bytes of an RDB file, and the key whose value comes next.
@@ -100,6 +102,11 @@ public final class RdbOutput {
     public void string(Bytes bytes) {
         number(bytes.length());
         out.write(bytes);
+    }
+
+    void string(List<ByteBuffer> parts) {
+        number(parts.stream().mapToLong(ByteBuffer::remaining).sum());
+        parts.forEach(out::write);
     }
 
     void string(JsonValue value) {

@@ -1,11 +1,11 @@
 package io.minidote.doors.redis.types;
 
-import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -37,7 +37,7 @@ public final class RdbStreamWriter {
                 entry ->
                         isPortable[0] &=
                                 entry.packed().length() < NODE_BYTES
-                                        || entry.words().stream()
+                                        || entry.wordViews().stream()
                                                 .allMatch(ListpackWriter::isPortable));
         return isPortable[0];
     }
@@ -52,7 +52,7 @@ public final class RdbStreamWriter {
                 node -> {
                     out.number(2 * Long.BYTES);
                     rawId(node.getFirst().id(), out);
-                    out.string(pack(node));
+                    pack(node).writeTo(out);
                 });
         out.number(nodes.getSum());
         id(stream.lastId(), out);
@@ -92,9 +92,9 @@ public final class RdbStreamWriter {
         }
     }
 
-    private static Bytes pack(List<StreamEntry> node) {
+    private static ListpackWriter pack(List<StreamEntry> node) {
         var first = node.getFirst().id();
-        var fields = everySecond(node.getFirst().words(), 0);
+        var fields = everySecond(node.getFirst().wordViews(), 0);
         var pack = new ListpackWriter();
         pack.add(node.size());
         pack.add(0); // deleted entries
@@ -102,7 +102,7 @@ public final class RdbStreamWriter {
         fields.forEach(pack::add);
         pack.add(0);
         for (var entry : node) {
-            var words = entry.words();
+            var words = entry.wordViews();
             var isAlike = everySecond(words, 0).equals(fields);
             var before = pack.size();
             pack.add(isAlike ? SAME_FIELDS : 0);
@@ -116,10 +116,10 @@ public final class RdbStreamWriter {
             }
             pack.add(pack.size() - before);
         }
-        return pack.toBytes();
+        return pack;
     }
 
-    private static List<Bytes> everySecond(List<Bytes> words, int from) {
+    private static List<ByteBuffer> everySecond(List<ByteBuffer> words, int from) {
         return IntStream.range(0, words.size() / 2).mapToObj(i -> words.get(2 * i + from)).toList();
     }
 

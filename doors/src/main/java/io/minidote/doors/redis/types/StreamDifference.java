@@ -222,7 +222,7 @@ public final class StreamDifference {
                         out.command("XADD", key, placeholders.remove(), "", "");
                     }
                     var words = new ArrayList<Object>(List.of("XADD", key, entry.id()));
-                    words.addAll(entry.words());
+                    words.addAll(entry.wordViews());
                     out.command(words.toArray());
                 });
         placeholders.forEach(id -> out.command("XADD", key, id, "", ""));

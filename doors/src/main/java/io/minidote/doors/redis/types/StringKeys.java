@@ -1,6 +1,6 @@
 package io.minidote.doors.redis.types;
 
-import io.minidote.base.Bytes;
+import io.minidote.base.PatchedBytes;
 import io.minidote.clock.Dot;
 import io.minidote.crdt.Edit;
 import io.minidote.crdt.StringValue;
@@ -68,7 +68,7 @@ public final class StringKeys
         }
         if (changes.lowestRank() < old.nextRank()) {
             // A concurrent edit comes before known ones, and may have moved their bytes.
-            return overwrite(out, old.value(), string.value());
+            return overwrite(out, old.bytes(), string.bytes());
         }
         for (var span : changes.all(Changes.Span.class)) {
             var to = (int) Math.min(span.to(), length);
@@ -84,7 +84,7 @@ public final class StringKeys
 
     /// Sends the blocks that differ, and the first one: there Redis caches the count of a
     /// HyperLogLog.
-    static boolean overwrite(KeyCommands out, Bytes old, Bytes now) {
+    static boolean overwrite(KeyCommands out, PatchedBytes old, PatchedBytes now) {
         if (now.length() < old.length()) {
             return false;
         }
