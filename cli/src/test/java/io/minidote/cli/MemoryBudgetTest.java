@@ -485,7 +485,36 @@ class MemoryBudgetTest {
         assertWithinBudget();
     }
 
-    /// A value of 1 MiB.
+    /// A value of 1 MiB. The list leaves room for one copy of a long value, but not for two.
+    @Test
+    void longestValuesLeaveANodeWhoseHeapIsFull() throws Exception {
+        kill();
+        node = start(place("n2"), "--memory-max", "180 MiB");
+        node.awaitServing(PATIENCE);
+        var longest = "v".repeat(29 << 20);
+        try (var client = node.connect(PATIENCE)) {
+            client.call("XADD", "stream", "*", "field", longest).orFail();
+            client.call("SADD", "set", longest).orFail();
+            client.call("JSON.SET", "document", "$", "[\"" + longest + "\"]").orFail();
+            Reply reply;
+            do {
+                reply = client.call("RPUSH", "list", longest.substring(0, 1 << 20));
+            } while (reply instanceof Reply.Number);
+            assertThat(reply.failsWith("OOM")).isTrue();
+        }
+        for (var command : List.of("backup", "export")) {
+            var said =
+                    Said.by(
+                            command,
+                            "--at",
+                            "" + node.place().redisPort(),
+                            folder.resolve(command).toString());
+            assertThat(said.exitCode()).as(said.err()).isZero();
+            assertThat(said.out()).contains("4 keys");
+        }
+        assertWithinBudget();
+    }
+
     private static String incompressible() {
         var bytes = new byte[3 << 18];
         new Random(1).nextBytes(bytes);

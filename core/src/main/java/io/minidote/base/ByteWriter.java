@@ -164,6 +164,19 @@ public class ByteWriter {
         return Bytes.owning(toArray());
     }
 
+    /// The written bytes, without copies of the large values.
+    public List<Bytes> toParts() {
+        var parts = new ArrayList<Bytes>();
+        var from = 0;
+        for (var each : large) {
+            parts.add(Bytes.owning(Arrays.copyOfRange(buffer, from, each.at())));
+            parts.add(each.value());
+            from = each.at();
+        }
+        parts.add(Bytes.owning(Arrays.copyOfRange(buffer, from, length)));
+        return parts;
+    }
+
     public static Bytes joined(Bytes... all) {
         var length = 0;
         for (var each : all) {

@@ -17,6 +17,10 @@ public final class MemoryBudget {
     /// The heap for a short element of an operation or a reply, without its bytes.
     public static final int ELEMENT = 100;
 
+    /// The reason in the refusal of a request.
+    public static final String NO_ROOM =
+            "not enough memory for this request: split it, or raise memory.total or the heap (-Xmx)";
+
     /// A process grows by less than this between two regular measurements.
     private static final long AMPLE = 1L << 30;
 

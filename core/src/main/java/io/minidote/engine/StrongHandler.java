@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
@@ -186,6 +187,31 @@ final class StrongHandler implements Writer.StrongPath {
         return refusal.isEmpty() ? to : null;
     }
 
+    /// The replies of one request stay until its last one, and its door then copies them.
+    private final class HeldReplies {
+        /// This fits even the spare heap of a full node.
+        private static final int UNCHECKED = 16 << 20;
+
+        private long bytes;
+        private boolean isFull;
+
+        /// The result, or an unknown one if the heap has no room for it.
+        Object admit(Object result) {
+            if (!(result instanceof Bytes reply)) {
+                return result;
+            }
+            bytes += reply.length();
+            isFull =
+                    isFull
+                            || bytes > Math.max(UNCHECKED, reply.length())
+                                    && !context.state.layout().fits().test(bytes);
+            return isFull
+                    ? new Response.Unknown(
+                            "the memory has no room for the replies of this pipeline")
+                    : reply;
+        }
+    }
+
     void run(Input.Strong request) {
         var commands = request.commands();
         if (commands.isEmpty()) {
@@ -194,8 +220,10 @@ final class StrongHandler implements Writer.StrongPath {
         }
         var writes = commands.stream().anyMatch(command -> command.length() > 0);
         var results = new ArrayList<Object>(commands.size());
+        var held = new HeldReplies();
         Consumer<Object> answer =
-                result -> {
+                given -> {
+                    var result = held.admit(given);
                     count(result);
                     results.add(result);
                     if (writes && !(result instanceof Response)) {

@@ -39,11 +39,20 @@ public final class LostWrites {
     /// Maximum number of writes listed.
     public static final int MOST = 1_000;
 
+    /// Fewer are listed if their keys, fields and members exceed this length together.
+    private static final int MOST_NAME_BYTES = 4 << 20;
+
     /// From this size on a value is not printed: its text could fill the heap.
     private static final int MIB = 1 << 20;
 
     /// @param dot the lost assignment; empty if a deletion won, which happens to a write only once
-    private record Noted(Optional<Place> dot, LostWrite write) {}
+    private record Noted(Optional<Place> dot, LostWrite write) {
+        long nameBytes() {
+            return (long) write.key().bucket().length()
+                    + write.key().key().length()
+                    + write.field().length();
+        }
+    }
 
     /// One assignment may set several fields or members.
     private record Place(Dot dot, Key<?, ?, ?> key, Bytes field) {}
@@ -61,6 +70,7 @@ public final class LostWrites {
     private final Set<Place> places = new HashSet<>(); // never iterated
 
     private long count;
+    private long nameBytes;
 
     public LostWrites(ReplicaId self, Supplier<VectorClock> delivered) {
         this.self = self;
@@ -284,8 +294,11 @@ public final class LostWrites {
         }
         count++;
         latest.add(new Noted(place, write));
-        if (latest.size() > MOST) {
-            latest.remove().dot().ifPresent(places::remove);
+        nameBytes += latest.getLast().nameBytes();
+        while (latest.size() > MOST || nameBytes > MOST_NAME_BYTES && latest.size() > 1) {
+            var oldest = latest.remove();
+            nameBytes -= oldest.nameBytes();
+            oldest.dot().ifPresent(places::remove);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.minidote.strong;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.budget.MemoryBudget;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
@@ -27,6 +28,15 @@ import org.jspecify.annotations.Nullable;
 /// The part of one replica in one group: it has its calls run, delivers the committed entries, and
 /// may be the [Leader].
 public final class Participant {
+
+    /// The copies of a smaller call fit the spare heap.
+    private static final int LARGE_CALL = 2 << 20;
+
+    /// A call is copied into its effect, frame and entry, and twice into each message.
+    private static final int COPIES = 8;
+
+    private static final Intent WITHOUT_ROOM =
+            _ -> new Intent.Outcome.Refused(MemoryBudget.NO_ROOM);
     private final Host host;
     private final ReplicaId group;
     private final Quorum quorum;
@@ -114,6 +124,8 @@ public final class Participant {
     public void call(Bytes command, Consumer<Object> answer) {
         if (command.length() > EntryDraft.mostBytes(host)) {
             call(_ -> new Intent.Outcome.Done(EntryDraft.tooLong(host)), answer);
+        } else if (!hasRoomFor(command.length())) {
+            call(WITHOUT_ROOM, answer);
         } else {
             own.add(Optional.of(command), null, host.timeout, answer);
         }
@@ -126,7 +138,16 @@ public final class Participant {
 
     /// @param patience the time after which it is given up unless an entry may have it
     public void call(Intent intent, Duration patience, Consumer<Object> answer) {
-        own.add(Optional.empty(), intent, patience, answer);
+        own.add(
+                Optional.empty(),
+                hasRoomFor(intent.facts().bytes()) ? intent : WITHOUT_ROOM,
+                patience,
+                answer);
+    }
+
+    /// A voter can't refuse an entry, so the heap of the caller stands for those of all voters.
+    private boolean hasRoomFor(long bytes) {
+        return bytes < LARGE_CALL || host.state().layout().fits().test(COPIES * bytes);
     }
 
     /// Gives up all calls: this replica or the group has ended.

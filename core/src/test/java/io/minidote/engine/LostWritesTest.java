@@ -288,6 +288,19 @@ class LostWritesTest {
     }
 
     @Test
+    void fewerAreKeptIfTheirFieldsAreLong() {
+        part();
+        for (var i = 0; i < 50; i++) {
+            a.update(hset(i + "f".repeat(100_000), "1"));
+            cluster.tickAll(1);
+            b.update(hset(i + "f".repeat(100_000), "2"));
+        }
+        mend();
+        assertThat(lost(a).count()).isEqualTo(50);
+        assertThat(lost(a).latest()).hasSize(41);
+    }
+
+    @Test
     void aLargeObjectIsListedByItsSize() {
         var set = key(AddWinsSet.TYPE);
         a.update(new Change<>(set, new AddWinsSet.Operation.Add(List.of(Bytes.of("seen")))));

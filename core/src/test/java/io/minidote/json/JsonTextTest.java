@@ -154,4 +154,18 @@ class JsonTextTest {
                                 .text())
                 .isEqualTo(sorted.replace('\'', '"'));
     }
+
+    /// Among so many names, some have equal hashes of 32 bits.
+    @Test
+    void aLargeObjectIsCopiedOnlyIfANameIsRepeated() {
+        var members =
+                new Random(1)
+                        .longs(300_000)
+                        .mapToObj(name -> "\"" + Long.toHexString(name) + "\":1")
+                        .collect(Collectors.joining(","));
+        var text = Bytes.of("{\"a\":2," + members + "}");
+        assertThat(((JsonText) JsonText.parse(text)).bytes()).isSameAs(text);
+        assertThat(JsonText.of("{\"a\":1," + members + ",\"a\":2}").bytes().compareTo(text))
+                .isZero();
+    }
 }

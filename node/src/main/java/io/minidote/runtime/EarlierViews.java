@@ -9,6 +9,7 @@ import io.minidote.state.Scope;
 import io.minidote.state.View;
 import io.minidote.storage.TimeTravel;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -144,11 +145,12 @@ public final class EarlierViews {
         making--;
         made.ifPresent(each -> {
             kept.add(each);
-            later.execute(() -> forget(each));
+            var weak = new WeakReference<>(each); // a later view may take its place
+            later.execute(() -> forget(weak));
         });
     }
 
-    private synchronized void forget(Kept old) {
-        kept.removeIf(each -> each == old);
+    private synchronized void forget(WeakReference<Kept> old) {
+        kept.removeIf(old::refersTo);
     }
 }

@@ -165,6 +165,13 @@ final class FlightRecorder {
                             chunk.percent());
             case PeerMessage.Compare(var step) -> // without the names of keys
                     Entry.of("received from", envelope.from(), step.getClass().getSimpleName());
+            case PeerMessage.Strong(var group, var bytes) ->
+                    Entry.of("received from", envelope.from(), bytes.length(), "bytes for", group);
+            case PeerMessage.Consensus _, PeerMessage.AskForRights _, PeerMessage.Subscribers _ ->
+                    Entry.of(
+                            "received from",
+                            envelope.from(),
+                            envelope.message().getClass().getSimpleName());
             case PeerMessage other -> Entry.of("received from", envelope.from(), other);
         };
     }

@@ -83,13 +83,13 @@ final class CountedEntries implements StateMachine {
         for (var entry : kept) {
             if (out.length() > 0
                     && out.length() + entry.bytes().length() > RaftCodec.MESSAGE_BYTES) {
-                chunks.accept(out.toBytes());
+                chunks.accept(new ChunkContent(out.toParts()));
                 out = new ByteWriter();
             }
             out.writeVarint(entry.last());
             out.writeBytes(entry.bytes());
         }
-        chunks.accept(out.toBytes());
+        chunks.accept(new ChunkContent(out.toParts()));
     }
 
     @Override
@@ -97,7 +97,7 @@ final class CountedEntries implements StateMachine {
         kept.clear();
         bytesSinceSnapshot = 0;
         for (var chunk : chunks) {
-            var in = new ByteReader((Bytes) chunk);
+            var in = new ByteReader(((ChunkContent) chunk).joined());
             while (in.remaining() > 0) {
                 keep(new Entry(in.readVarint(), in.readBytes()));
             }

@@ -64,7 +64,8 @@ final class LargeMessages {
         }
         return message instanceof InstallSnapshotRequest request
                 ? Optional.ofNullable(request.getSnapshotChunk())
-                        .filter(chunk -> length(chunk.getOperation()) >= LARGE_BYTES)
+                        .filter(chunk ->
+                                ((ChunkContent) chunk.getOperation()).length() >= LARGE_BYTES)
                         .map(chunk ->
                                 new Content(
                                         request.getTerm(),

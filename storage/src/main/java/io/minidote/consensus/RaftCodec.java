@@ -283,7 +283,9 @@ final class RaftCodec {
                 chunk.getSnapshotChunkIndex(),
                 chunk.getSnapshotChunkCount());
         writeMembers(out, chunk.getGroupMembersView());
-        out.writeBytes((Bytes) chunk.getOperation());
+        var content = (ChunkContent) chunk.getOperation();
+        out.writeVarint(content.length());
+        content.parts().forEach(out::writeRaw);
     }
 
     static SnapshotChunk readChunk(CausalReader in) {
@@ -293,7 +295,7 @@ final class RaftCodec {
                 .setSnapshotChunkIndex(readInt(in))
                 .setSnapshotChunkCount(readInt(in))
                 .setGroupMembersView(readMembers(in))
-                .setOperation(in.readBytes())
+                .setOperation(new ChunkContent(List.of(in.readBytes())))
                 .build();
     }
 

@@ -30,6 +30,9 @@ import java.util.stream.IntStream;
 /// @param path the object at the key, with an empty name, then the fields of nested maps
 public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
 
+    /// Many words of this length would make the buffer of a writer double again and again.
+    private static final int UNBUFFERED = 4 << 10;
+
     /// Upper bounds of the bytes that a transaction needs beside the names and words.
     private static final int PER_PIECE = 256;
 
@@ -179,7 +182,14 @@ public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
         }
         out.writeVarint(verb.ordinal());
         out.writeVarint(words.size());
-        words.forEach(out::writeBytes);
+        for (var word : words) {
+            out.writeVarint(word.length());
+            if (word.length() < UNBUFFERED) {
+                out.writeRaw(word);
+            } else {
+                out.refer(word);
+            }
+        }
     }
 
     public static Piece read(ByteReader in) {

@@ -26,7 +26,17 @@ public final class StreamReaders {
 
     /// @param reader identifies a reader as well as possible: two readers with the same value may
     ///   miss entries that come from other replicas
-    private record Place(String reader, Bytes bucket, Bytes key, StreamId last) {}
+    private record Place(String reader, Bytes bucket, Bytes key, StreamId last) {
+
+        /// A longer key is replaced by its hash, because each place has its own copy.
+        private static final int LONGEST_KEY = 128;
+
+        Place {
+            if (key.length() > LONGEST_KEY) {
+                key = Bytes.of(key.hash(1) + " " + key.hash(2));
+            }
+        }
+    }
 
     /// @param last the entry with that id: the stream may have been replaced since
     private record Read(VectorClock clock, Dot last) {}

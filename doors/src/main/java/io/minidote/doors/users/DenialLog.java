@@ -1,5 +1,6 @@
 package io.minidote.doors.users;
 
+import io.minidote.base.Excerpt;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -11,6 +12,8 @@ public final class DenialLog {
 
     /// As many as Redis keeps.
     private static final int MOST = 128;
+
+    private static final int LONGEST_NAME = 4 << 10;
 
     /// The same again within this time is counted, not added.
     private static final Duration SAME = Duration.ofSeconds(60);
@@ -47,7 +50,17 @@ public final class DenialLog {
     public synchronized void add(
             String reason, String context, String object, String user, String client) {
         var now = Instant.now();
-        var next = new Entry(1, reason, context, object, user, now, client, nextId, now);
+        var next =
+                new Entry(
+                        1,
+                        reason,
+                        context,
+                        shortened(object),
+                        shortened(user),
+                        now,
+                        client,
+                        nextId,
+                        now);
         for (var entry : entries) {
             if (entry.isLike(next)) {
                 entries.remove(entry);
@@ -56,8 +69,8 @@ public final class DenialLog {
                                 entry.count() + 1,
                                 reason,
                                 context,
-                                object,
-                                user,
+                                entry.object(),
+                                entry.user(),
                                 now,
                                 client,
                                 entry.id(),
@@ -70,6 +83,10 @@ public final class DenialLog {
         if (entries.size() > MOST) {
             entries.removeLast();
         }
+    }
+
+    private static String shortened(String name) {
+        return name.length() <= LONGEST_NAME ? name : Excerpt.of(name);
     }
 
     public synchronized List<Entry> newest(long most) {

@@ -97,15 +97,17 @@ public record Portion(boolean continues, List<Piece> pieces) {
     }
 
     public Bytes write() {
+        return ByteWriter.joined(writeParts().toArray(Bytes[]::new));
+    }
+
+    /// The same without copies of long words.
+    public List<Bytes> writeParts() {
         var out = new ByteWriter();
-        out.writeInt(0); // replaced by the checksum
         out.writeByte(MARK);
         out.writeBoolean(continues);
         out.writeVarint(pieces.size());
         pieces.forEach(piece -> piece.write(out));
-        var sealed = out.toArray();
-        Seal.put(sealed);
-        return Bytes.owning(sealed);
+        return Seal.before(out.toParts());
     }
 
     /// Upper bound of the length of [#write].

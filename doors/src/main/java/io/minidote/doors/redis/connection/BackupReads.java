@@ -10,7 +10,6 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.pieces.Description;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.backup.Portion;
 import io.minidote.doors.redis.client.Client;
@@ -202,7 +201,7 @@ public final class BackupReads {
         private Bytes key = Bytes.EMPTY;
 
         /// The data of [#key] that has not been exported.
-        private Iterator<Bytes> data = Collections.emptyIterator();
+        private Iterator<Answer.Parts> data = Collections.emptyIterator();
 
         /// The estimated memory of the exported data, and of the rest of [#key].
         private long exported;
@@ -249,7 +248,7 @@ public final class BackupReads {
                 found.add(new Answer.Bulk(bucket));
                 found.add(new Answer.Bulk(key));
                 found.add(Answer.number(Lifetimes.due(context, bucket, key).orElse(0)));
-                found.add(new Answer.Bulk(next));
+                found.add(next);
             }
             return new Answer.Many(found);
         }
@@ -275,7 +274,7 @@ public final class BackupReads {
             }
             var next = waiting.remove();
             key = next.getKey();
-            data = form.equals("KEYS") ? List.of(rights()).iterator() : data(next.getValue());
+            data = form.equals("KEYS") ? single(rights()) : data(next.getValue());
             return true;
         }
 
@@ -292,7 +291,7 @@ public final class BackupReads {
                             .collect(Collectors.joining(",")));
         }
 
-        private Iterator<Bytes> data(List<DataType<?, ?, ?>> types) {
+        private Iterator<Answer.Parts> data(List<DataType<?, ?, ?>> types) {
             var items = types.stream().<Payload.Item<?, ?, ?>>map(type -> item(type)).toList();
             var size = items.stream().mapToLong(Moment::size).sum();
             if (form.equals("PARTS") && size > Math.min(largest, Description.PIECE_WEIGHT)) {
@@ -305,12 +304,15 @@ public final class BackupReads {
                     size > LARGEST_RECORD
                             ? size
                             : key.length() + payload.length() + RECORD_OVERHEAD;
-            return List.of(payload).iterator();
+            return single(payload);
         }
 
-        private Bytes write(Portion portion) {
-            FreeHeap.require(portion.bytes());
-            var bytes = portion.write();
+        private static Iterator<Answer.Parts> single(Bytes bytes) {
+            return List.of(new Answer.Parts(List.of(bytes))).iterator();
+        }
+
+        private Answer.Parts write(Portion portion) {
+            var bytes = new Answer.Parts(portion.writeParts());
             var words = portion.pieces().stream().mapToLong(piece -> piece.words().size()).sum();
             var weight = Math.min(rest, bytes.length() + WORD_OVERHEAD * words);
             exported += weight;

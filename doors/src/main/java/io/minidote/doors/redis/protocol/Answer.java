@@ -57,6 +57,13 @@ public sealed interface Answer {
 
     record Bulk(Bytes bytes) implements Answer {}
 
+    /// A bulk string whose parts are joined only in the output.
+    record Parts(List<Bytes> parts) implements Answer {
+        public int length() {
+            return parts.stream().mapToInt(Bytes::length).sum();
+        }
+    }
+
     /// Text for people, of any number of lines.
     record Text(String text) implements Answer {}
 

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.doors.heap.FreeHeap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.List;
 
 /// Collects the small elements of a reply in an array. Netty's buffer checks its bounds and its
 /// life in each call, so it gets them in large pieces.
@@ -82,6 +83,12 @@ final class ReplyBytes {
             bytes.copyTo(out.internalNioBuffer(at, bytes.length()));
             out.writerIndex(at + bytes.length());
         }
+    }
+
+    /// The buffer grows once.
+    void addAll(List<Bytes> parts, int total) {
+        room(length + total + SHORT);
+        parts.forEach(this::add);
     }
 
     void endLine() {

@@ -86,6 +86,11 @@ public final class RespWriter {
             case Answer.Whole(var value) -> out.addHeader(':', value);
             case Answer.Real(var value) -> writeDouble(value, protocol);
             case Answer.Bulk(var bytes) -> writeBulk(bytes);
+            case Answer.Parts bulk -> {
+                out.addHeader('$', bulk.length());
+                out.addAll(bulk.parts(), bulk.length());
+                out.endLine();
+            }
             case Answer.Text(var text) -> writeText(text, protocol);
             case Answer.Nil _ -> out.add(protocol == RESP3 ? NULL : NULL_BULK);
             case Answer.Silence _ -> {}

@@ -10,11 +10,16 @@ import org.jspecify.annotations.Nullable;
 /// thread.
 final class Authors<T> {
 
-    /// Changes that clients can't see are never reported. Beyond this number of entries the older
-    /// half is dropped.
+    /// Changes that clients can't see are never reported. Beyond this number of entries, or
+    /// [#mostBytes], the older half is dropped.
     private static final int MOST = 1 << 18;
 
-    private record Entry<T>(Dot first, T author) {}
+    private record Entry<T>(Dot first, T author, long bytesBefore) {}
+
+    private final long mostBytes;
+
+    /// The weight of all entries so far, with the dropped ones.
+    private long bytes;
 
     /// In the order of their dots.
     private final List<Entry<T>> entries = new ArrayList<>();
@@ -22,15 +27,30 @@ final class Authors<T> {
     /// The latest result of [#countUpTo].
     private int found;
 
+    Authors() {
+        this(Long.MAX_VALUE);
+    }
+
+    Authors(long mostBytes) {
+        this.mostBytes = mostBytes;
+    }
+
     /// Replaces the authors from `first` on: their changes have not happened.
-    synchronized void note(Dot first, T author) {
+    void note(Dot first, T author) {
+        note(first, author, 0);
+    }
+
+    /// The same for an author that keeps memory.
+    synchronized void note(Dot first, T author, long weight) {
         while (!entries.isEmpty() && !precedes(entries.getLast().first(), first)) {
-            entries.removeLast();
+            bytes = entries.removeLast().bytesBefore();
         }
-        if (entries.size() == MOST) {
-            entries.subList(0, MOST / 2).clear();
+        while (entries.size() == MOST
+                || !entries.isEmpty() && bytes - entries.getFirst().bytesBefore() > mostBytes) {
+            entries.subList(0, Math.ceilDiv(entries.size(), 2)).clear();
         }
-        entries.add(new Entry<>(first, author));
+        entries.add(new Entry<>(first, author, bytes));
+        bytes += weight;
     }
 
     private static boolean precedes(Dot one, Dot other) {

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.pubsub;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Expiry;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.KeyEvent;
@@ -47,7 +48,7 @@ public final class KeyEvents {
     private final Subscriptions subscriptions;
 
     /// The commands whose changes are not reported yet, by the dot of their first change.
-    private final Authors<Said> said = new Authors<>();
+    private final Authors<Said> said = new Authors<>(FreeHeap.budget().size() / 16);
 
     private volatile String wanted = "";
 
@@ -116,7 +117,7 @@ public final class KeyEvents {
     /// final dots yet.
     public void note(Writing writing, Command command, Request request) {
         if (wantsChanges && !Attempt.isInteractive(writing) && !writing.conditions().isStrong()) {
-            said.note(writing.next(), new Said(command, request));
+            said.note(writing.next(), new Said(command, request), request.weight());
         }
     }
 

@@ -33,4 +33,14 @@ class AuthorsTest {
         authors.note(dot(5), "next");
         assertThat(authors.of(dot(5), 1)).isEqualTo("next");
     }
+
+    @Test
+    void heavyAuthorsOfUnreportedChangesAreDropped() {
+        var bounded = new Authors<String>(1000);
+        for (var counter = 1; counter <= 20; counter++) {
+            bounded.note(dot(counter), "publisher", 100);
+        }
+        assertThat(bounded.of(dot(9), 0)).isNull();
+        assertThat(bounded.of(dot(16), 0)).isEqualTo("publisher");
+    }
 }
