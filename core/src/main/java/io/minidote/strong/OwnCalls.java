@@ -66,6 +66,10 @@ final class OwnCalls {
     /// Calls of this length together count as long.
     private static final int LONG_BYTES = 16 << 10;
 
+    /// A long call waits here while the leader has this much of the earlier ones. They fill several
+    /// entries, and the leader can't refuse them.
+    private static final int WINDOW = 2 << 20;
+
     private static final Intent UNREADABLE =
             _ -> new Intent.Outcome.Refused("this node has no door that reads commands");
 
@@ -160,6 +164,9 @@ final class OwnCalls {
                 break;
             }
             var length = 8 + call.command.map(Bytes::length).orElse(0);
+            if (length >= LONG_BYTES && sentBytes() >= WINDOW) {
+                break;
+            }
             if (bytes + length > host.settings().limits().messageBytes()) {
                 flush(commands, leader);
                 bytes = 0;

@@ -202,7 +202,8 @@ record Shape(DataType<?, ?, ?> type, Keys keys, int valueBytes, boolean expires)
     ///
     /// @param limit `limit.value`, which also limits a whole document with its metadata
     Batch after(int elements, int limit) {
-        var bytes = Math.min(valueBytes, limit - 64);
+        // A document needs room for the elements that all cells append.
+        var bytes = Math.min(valueBytes, limit - (type.hasJsonValues() ? 256 : 64));
         var perKey =
                 type.hasJsonValues()
                         ? Math.clamp((limit - limit / 64) / (bytes + 3), 1, keys.elements)
