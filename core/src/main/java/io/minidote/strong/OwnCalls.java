@@ -159,13 +159,18 @@ final class OwnCalls {
         }
         var commands = new ArrayList<Optional<Bytes>>();
         var bytes = 0;
+        var atLeader = -1L; // counted at the first long call
         for (var call : calls.tailMap(sent, false).values()) {
             if (!host.published().covers(call.after)) {
                 break;
             }
             var length = 8 + call.command.map(Bytes::length).orElse(0);
-            if (length >= LONG_BYTES && sentBytes() >= WINDOW) {
-                break;
+            if (length >= LONG_BYTES) {
+                atLeader = atLeader < 0 ? sentBytes() : atLeader;
+                if (atLeader >= WINDOW) {
+                    break;
+                }
+                atLeader += length;
             }
             if (bytes + length > host.settings().limits().messageBytes()) {
                 flush(commands, leader);

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Participant {
 
     /// The copies of a smaller call fit the spare heap.
-    private static final int LARGE_CALL = 2 << 20;
+    private static final int LARGE_CALL = 4 << 20;
 
     /// A call is copied into its effect, frame and entry, and twice into each message.
     private static final int COPIES = 8;

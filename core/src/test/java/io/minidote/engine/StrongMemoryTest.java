@@ -31,7 +31,7 @@ class StrongMemoryTest extends StrongScenario {
     @Test
     void onlyTheLargeCallOfAPipelineIsRefused() {
         evaluate(count("s:count"));
-        var answer = send(b, "short", "v".repeat(2 << 20), "short");
+        var answer = send(b, "short", "v".repeat(4 << 20), "short");
         pass(500);
         assertThat(answer.get()).isEqualTo("1 Refused 2");
     }

@@ -4,6 +4,7 @@ import io.microraft.RaftNode;
 import io.microraft.impl.RaftNodeImpl;
 import io.microraft.impl.log.RaftLog;
 import io.minidote.base.Bytes;
+import java.lang.reflect.Method;
 
 /// Bounds the entries that stay in memory for slow followers, although a snapshot covers them.
 ///
@@ -13,6 +14,7 @@ import io.minidote.base.Bytes;
 final class CoveredEntries {
 
     private final RaftLog log;
+    private final Method truncate;
     private final long mostBytes;
 
     private long snapshotIndex;
@@ -25,6 +27,12 @@ final class CoveredEntries {
         log = ((RaftNodeImpl) raft).state().log();
         snapshotIndex = log.snapshotIndex();
         dropped = snapshotIndex;
+        try {
+            truncate = RaftLog.class.getDeclaredMethod("truncateLogEntriesUntil", long.class);
+            truncate.setAccessible(true);
+        } catch (NoSuchMethodException changed) {
+            throw new LinkageError("this version of MicroRaft is not supported", changed);
+        }
     }
 
     /// Must follow each snapshot before the next task of MicroRaft.
@@ -45,11 +53,9 @@ final class CoveredEntries {
         }
         dropped = index;
         try {
-            var truncate = RaftLog.class.getDeclaredMethod("truncateLogEntriesUntil", long.class);
-            truncate.setAccessible(true);
             truncate.invoke(log, dropped);
-        } catch (ReflectiveOperationException changed) {
-            throw new LinkageError("this version of MicroRaft is not supported", changed);
+        } catch (ReflectiveOperationException failed) {
+            throw new LinkageError("the Raft log was not pruned", failed);
         }
     }
 }

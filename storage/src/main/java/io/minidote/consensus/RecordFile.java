@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/// A file of checksummed records, each of which is synced before the next is written.
+/// A file of checksummed records. Each appended one is synced before the next is written.
 ///
 /// A record has its length, the checksum of its content, the checksum of these two with its offset,
 /// and the content. After each sync an empty record marks the end; the next record overwrites it. A
@@ -49,8 +49,9 @@ final class RecordFile implements Closeable {
         var size = end + HEADER + room;
         try (var draft = new RecordFile(disk.create(DRAFT, size), size, 0)) {
             for (var record : records) {
-                draft.append(record);
+                draft.add(record);
             }
+            draft.sync();
         }
         disk.rename(DRAFT, NAME);
         disk.sync();
@@ -63,12 +64,20 @@ final class RecordFile implements Closeable {
 
     /// Empties the writer. Its large values are not copied as a whole.
     void append(ByteWriter content) throws IOException {
+        add(content);
+        sync();
+    }
+
+    private void add(ByteWriter content) throws IOException {
         var length = content.length();
         var parts = new ArrayList<ByteBuffer>();
         content.moveTo(parts::add); // they stay valid until its next write
         write(parts, length);
-        file.sync();
         end += HEADER + length;
+    }
+
+    private void sync() throws IOException {
+        file.sync();
         write(List.of(), 0);
     }
 

@@ -75,7 +75,7 @@ class GuardsTest implements Group.Host {
                         .setIndex(16)
                         .setTerm(1)
                         .setSnapshotChunkCount(1)
-                        .setOperation(Bytes.EMPTY)
+                        .setOperation(new ChunkContent(List.of(Bytes.EMPTY)))
                         .setGroupMembersView(members)
                         .build();
         var request =
@@ -129,7 +129,7 @@ class GuardsTest implements Group.Host {
                         .setIndex(8)
                         .setTerm(1)
                         .setSnapshotChunkCount(1)
-                        .setOperation(Bytes.EMPTY)
+                        .setOperation(new ChunkContent(List.of(Bytes.EMPTY)))
                         .setGroupMembersView(RaftCodec.members(5, ALL, ALL))
                         .build());
         store.persistAndFlushTerm(
