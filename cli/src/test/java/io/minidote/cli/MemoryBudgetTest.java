@@ -515,6 +515,40 @@ class MemoryBudgetTest {
         assertWithinBudget();
     }
 
+    /// Such reads leave notes in the node: a denial, a reader's place and an earlier view.
+    @Test
+    void readsKeepNeitherLongNamesNorValues() throws Exception {
+        var name = "n".repeat(3 << 20);
+        try (var client = node.connect(PATIENCE);
+                var denied = node.connect(PATIENCE)) {
+            client.call("ACL", "SETUSER", "guest", "on", "nopass", "+get").orFail();
+            denied.call("AUTH", "guest", "any").orFail();
+            client.call("SET", "long", name).orFail();
+            for (var i = 1; i <= 70; i++) {
+                client.call("XADD", name, "" + i, "f", "v").orFail();
+            }
+            assertThat(client.call("COPY", name, name + "2").toString())
+                    .contains("not enough memory");
+            var then = Instant.now().plusMillis(100);
+            for (var i = 0; i < 70; i++) {
+                assertThat(denied.call("GET", i + name).failsWith("NOPERM")).isTrue();
+                client.call("XREAD", "COUNT", "1", "STREAMS", name, "" + i).orFail();
+            }
+            await().until(() -> Instant.now().isAfter(then.plusSeconds(1)));
+            for (var i = 0; i < 70; i++) {
+                assertThat(
+                                client.call(
+                                                "MINIDOTE.AT",
+                                                "" + then.plusMillis(i),
+                                                "STRLEN",
+                                                "long")
+                                        .number())
+                        .isEqualTo(name.length());
+            }
+        }
+        assertWithinBudget();
+    }
+
     private static String incompressible() {
         var bytes = new byte[3 << 18];
         new Random(1).nextBytes(bytes);

@@ -20,6 +20,12 @@ public final class Excerpt {
         return excerpt.append(text.length() > LONGEST ? "…" : "").toString();
     }
 
+    /// Stands for a name in a table whose limit counts entries: a short name itself, or else its
+    /// hash.
+    public static Bytes identity(Bytes name) {
+        return name.length() <= LONGEST ? name : Bytes.of(name.hash(1) + " " + name.hash(2));
+    }
+
     private static boolean prints(char each) {
         return switch (Character.getType(each)) {
             case Character.CONTROL,

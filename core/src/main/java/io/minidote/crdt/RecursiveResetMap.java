@@ -208,7 +208,12 @@ public record RecursiveResetMap(Fields fields)
     ///
     /// @param millis since 1970
     public List<Bytes> over(long millis, VectorClock stable, int most) {
-        return fields.over(millis, stable, Math.max(0, most)).toList();
+        return firstOver(millis, stable, most).toList();
+    }
+
+    /// The same, read on demand.
+    public Stream<Bytes> firstOver(long millis, VectorClock stable, int most) {
+        return fields.over(millis, stable, Math.max(0, most));
     }
 
     /// All such strings that meet a condition.

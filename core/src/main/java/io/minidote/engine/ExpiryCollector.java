@@ -259,6 +259,7 @@ final class ExpiryCollector implements ExpiredKeys {
             }
             more |= !expired.isEmpty();
         }
+        expired.removeIf(Expired.whileNamesFit().negate());
         return expired;
     }
 
@@ -285,11 +286,14 @@ final class ExpiryCollector implements ExpiredKeys {
                         (location, slot) -> {
                             var _ = accepts.test(location, slot);
                         });
+        var fits = Expired.whileNamesFit();
         for (var location : index().maps().upTo(time, most)) {
             context.state
                     .get(location.map())
-                    .over(time, reached.stable(), most - expired.size())
-                    .forEach(field -> expired.add(new Expired(location, Optional.of(field))));
+                    .firstOver(time, reached.stable(), most - expired.size())
+                    .map(field -> new Expired(location, Optional.of(field)))
+                    .takeWhile(fits)
+                    .forEach(expired::add);
         }
         return expired;
     }
@@ -315,6 +319,7 @@ final class ExpiryCollector implements ExpiredKeys {
                 expired.add(new Expired(location, Optional.empty()));
             }
         }
+        var fits = Expired.whileNamesFit();
         for (var location : index().maps().upTo(time, most - expired.size())) {
             var map = context.state.get(location.map());
             var isNew = names.isNew(NewNames.name(location), known);
@@ -326,7 +331,13 @@ final class ExpiryCollector implements ExpiredKeys {
                                                     || names.isNew(
                                                             NewNames.field(location, field),
                                                             known));
-            var ended = fields.get().filter(field -> end(map, field) <= time).limit(most).toList();
+            var ended =
+                    fields.get()
+                            .filter(field -> end(map, field) <= time)
+                            .limit(most)
+                            .map(field -> new Expired(location, Optional.of(field)))
+                            .takeWhile(Expired.whileNamesFit())
+                            .toList();
             if (ended.isEmpty()) {
                 var ends = fields.get().mapToLong(field -> end(map, field));
                 LongStream.concat(ends, map.dueAfter(time).stream())
@@ -335,9 +346,7 @@ final class ExpiryCollector implements ExpiredKeys {
                                 end -> index().maps().defer(location, end),
                                 () -> index().maps().defer(location));
             }
-            ended.stream()
-                    .limit(most - expired.size())
-                    .forEach(field -> expired.add(new Expired(location, Optional.of(field))));
+            ended.stream().limit(most - expired.size()).takeWhile(fits).forEach(expired::add);
         }
         return expired;
     }

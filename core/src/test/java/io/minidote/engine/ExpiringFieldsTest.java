@@ -10,6 +10,7 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.ExpirySettings;
 import java.util.ArrayList;
@@ -341,5 +342,25 @@ class ExpiringFieldsTest {
         b.update(set("g", "3"));
         pass(10_000);
         everybodySees("g=3");
+    }
+
+    @Test
+    void longNamesAreRemovedInShortTransactions() {
+        for (var i = 0; i < 30; i++) {
+            var name = i + "n".repeat(200_000);
+            a.update(set(name, "v"), expireIn(name, 1_000));
+        }
+        var longest = new int[1];
+        a.onAction =
+                action -> {
+                    if (action instanceof Action.Append append) {
+                        longest[0] = Math.max(longest[0], append.frame().bytes().length());
+                    }
+                };
+        for (var i = 0; i < 200; i++) {
+            cluster.pass(100);
+        }
+        assertThat(a.view.objects().entries(BUCKET)).isEmpty();
+        assertThat(longest[0]).isBetween(1 << 20, 4 << 20);
     }
 }

@@ -1,6 +1,7 @@
 package io.minidote.crdt.stream;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Excerpt;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -28,13 +29,8 @@ public final class StreamReaders {
     ///   miss entries that come from other replicas
     private record Place(String reader, Bytes bucket, Bytes key, StreamId last) {
 
-        /// A longer key is replaced by its hash, because each place has its own copy.
-        private static final int LONGEST_KEY = 128;
-
         Place {
-            if (key.length() > LONGEST_KEY) {
-                key = Bytes.of(key.hash(1) + " " + key.hash(2));
-            }
+            key = Excerpt.identity(key);
         }
     }
 

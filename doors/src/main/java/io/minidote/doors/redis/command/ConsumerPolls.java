@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.command;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Excerpt;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Key;
 import io.minidote.replica.Writing;
@@ -15,7 +16,13 @@ import java.util.SequencedMap;
 public final class ConsumerPolls {
 
     /// A consumer in a group of the stream at a key.
-    public record Consumer(Bytes bucket, Bytes key, Bytes group, Bytes name) {}
+    public record Consumer(Bytes bucket, Bytes key, Bytes group, Bytes name) {
+        public Consumer {
+            key = Excerpt.identity(key);
+            group = Excerpt.identity(group);
+            name = Excerpt.identity(name);
+        }
+    }
 
     private final int most;
     private final SequencedMap<Consumer, Long> times = new LinkedHashMap<>();

@@ -29,6 +29,9 @@ import java.util.List;
 /// expiry. The metadata of an object stays at the old key, and so do concurrent updates.
 public final class Copies {
 
+    /// The estimate of a copy includes a key of this length.
+    private static final int USUAL_KEY = 64;
+
     private static final String RENAMES =
             "moves what this replica has seen; concurrent updates survive at the old key, and at"
                     + " the new one";
@@ -164,6 +167,8 @@ public final class Copies {
         if (operations.isEmpty()) {
             return notCopied(copy.type(), from);
         }
+        // Each change repeats the key in the log, and in the list for watches while that grows.
+        FreeHeap.require(4L * operations.get().size() * (copy.key().length() - USUAL_KEY));
         for (var operation : operations.get()) {
             if (writing.update(copy, operation) instanceof Prepared.Refused<E>(var why)) {
                 return Answer.error(why);
