@@ -72,7 +72,7 @@ final class JsonParser {
         if (!mayRepeatNames) {
             return new JsonText(compact, deepest);
         }
-        return JsonText.of(new TextValue(DistinctNames.of(compact)));
+        return JsonText.of(new TextValue(DistinctMembers.of(compact)));
     }
 
     /// The next byte that is no space; -1 at the end.

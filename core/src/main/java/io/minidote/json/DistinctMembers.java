@@ -5,21 +5,21 @@ import io.minidote.base.Bytes;
 
 /// Removes repeated names from the objects of a compact text. A repeated name keeps its first place
 /// and gets its last value. An object may have millions of members, so only positions are kept.
-final class DistinctNames {
+final class DistinctMembers {
 
     private final Bytes text;
 
     /// It depends on the whole text, so that a client can't choose names with equal hashes.
     private final long seed;
 
-    private DistinctNames(Bytes text) {
+    private DistinctMembers(Bytes text) {
         this.text = text;
         seed = text.hash(0);
     }
 
     /// @return the text itself if no name is repeated
     static Bytes of(Bytes text) {
-        var names = new DistinctNames(text);
+        var names = new DistinctMembers(text);
         var root = new TextValue(text);
         var length = ByteWriter.stream(text.length(), out -> names.write(root, out), _ -> {});
         return length == text.length()
