@@ -193,7 +193,7 @@ final class FullNode {
                                         : firsts.getLast().bytes() >> 20);
         builder.environment().put("MINIDOTE_JAVA_HOME", System.getProperty("java.home"));
         builder.environment()
-                .put("MINIDOTE_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xmx" + heap + "m");
+                .put("MINIDOTE_JAVA_OPTS", "-Xmx" + heap + "m" + size.compilerOption());
         tools.add(builder.start());
         return tools.getLast();
     }

@@ -67,6 +67,9 @@ final class SmallNode {
             this.missedBytes = missedBytes;
             this.settings = List.of(settings);
         }
+
+/// The optimising compiler takes memory, so the full size must have it.
+String compilerOption() { return this == REDUCED ? " -XX:TieredStopAtLevel=1" : ""; }
     }
 
     final NodePlace place;
@@ -79,12 +82,7 @@ final class SmallNode {
         settings.add("--memory-total=" + size.mebibytes + "MiB");
         settings.add("--test-faults=true");
         settings.addAll(size.settings);
-        // The optimising compiler takes memory, so the full size must have it.
-        options =
-                "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=%dm%s"
-                        .formatted(
-                                size.mebibytes,
-                                size == Size.REDUCED ? " -XX:TieredStopAtLevel=1" : "");
+options = "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=" + size.mebibytes + "m" + size.compilerOption();
         var ports = FreePorts.find(2);
         place = LocalCluster.place(folder, name, ports.get(0), ports.get(1));
     }
