@@ -131,19 +131,24 @@ public final class LostWrites {
         }
         var losses = after.lossesSince(before, self);
         var known = new HashSet<Place>(); // never iterated
+        var unlisted = 0L; // several effects may find the same ones
         for (var each : updates) {
             note(
                     each.key,
                     known,
                     losses.at(after.shortening().map(each.effect, each.stamp), each.stamp));
+            unlisted = Math.max(unlisted, losses.unlisted());
         }
+        addUnlisted(unlisted);
     }
 
     /// Records the writes that lost when an object was merged with another state.
     public <S extends Crdt<S, O, E>, O, E> void merged(Key<S, O, E> key, S before, S after) {
         if (before instanceof JsonDocument old && after instanceof JsonDocument document) {
             if (document.content().isContested()) {
-                note(key, List.of(), document.lossesSince(old, self).everywhere());
+                var losses = document.lossesSince(old, self);
+                note(key, List.of(), losses.everywhere());
+                addUnlisted(losses.unlisted());
             }
             return;
         }

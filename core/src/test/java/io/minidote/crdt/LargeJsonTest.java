@@ -14,6 +14,7 @@ import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Random;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Documents of many runs, and their cost. Allocated bytes stand for time, because they don't
 /// depend on the load of the machine. `WeightTest` compares weights with the heap.
@@ -268,5 +270,53 @@ class LargeJsonTest {
         assertThat(sites.a.state.equals(sites.b.state)).isTrue();
         assertThat(sites.a.state.root().size())
                 .isEqualTo(Shape.NUMBERS.count(100) + 2 * values.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"assign [] {}", "assign [] [7,8]", "assign [] 1", "remove []"})
+    void elementsThatAConcurrentChangeHidesStayCompact(String change) {
+        var sites = Shape.NUMBERS.sites(100);
+        var values = Collections.nCopies(500, JsonText.of(123L));
+        for (var i = 0; i < 100; i++) {
+            sites.b.update(
+                    new JsonOperation.Insert(
+                            JsonPlace.ROOT, i % 3 == 0 ? 5 : JsonOperation.Insert.END, values));
+        }
+        var before = sites.b.state;
+        sites.a.run(change);
+        var merged = sites.a.state.merge(sites.a.clock, before, sites.b.clock);
+
+        sites.exchange();
+
+        for (var state :
+                List.of(
+                        sites.a.state,
+                        sites.b.state,
+                        merged,
+                        Images.reloaded(JsonDocument.TYPE, merged))) {
+            assertThat(state.weight()).isLessThan(2 * before.weight());
+            assertThat(state.equals(sites.b.state)).isTrue();
+        }
+        var losses = sites.b.state.lossesSince(before, sites.b.id);
+        var listed = losses.everywhere().size();
+        assertThat(listed).isLessThan(5_000);
+        assertThat(listed + losses.unlisted()).isEqualTo(change.contains("7") ? 0 : 50_000);
+        sites.settle();
+        assertThat(sites.a.state.isUnstable()).isFalse();
+    }
+
+    @Test
+    void aTrimmedArrayThatHasLostStaysCompact() {
+        var sites = Shape.NUMBERS.sites(200_000);
+        var whole = new JsonOperation.Assign(JsonPlace.ROOT, JsonText.of(sites.a.state.root()));
+        var weight = sites.a.state.weight();
+        sites.a.update(whole);
+        sites.a.update(new JsonOperation.Trim(JsonPlace.ROOT, 2, 20_000));
+        sites.b.update(whole);
+
+        sites.exchange();
+
+        assertThat(sites.b.state.weight()).isLessThan(2 * weight);
+        assertThat(sites.b.state.equals(sites.a.state)).isTrue();
     }
 }

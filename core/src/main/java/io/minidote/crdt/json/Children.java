@@ -113,13 +113,9 @@ record Children(@Nullable Siblings pieces, @Nullable NameIndex index) implements
 
     /// The notes of all children, which must be packable.
     List<Note> notes() {
-        return notes(leaves());
-    }
-
-    static List<Note> notes(List<Siblings> leaves) {
         var notes = new ArrayList<Note>();
         var count = 0;
-        for (var leaf : leaves) {
+        for (var leaf : leaves()) {
             var more =
                     leaf instanceof TextRun run
                             ? run.slice().notes()

@@ -240,7 +240,7 @@ public final class Content implements Weighed {
             NodeCodec.writeHead(tree.value(), PathStep.Root.STEP, out);
             out.writeVarint(tree.valueLength());
             tree.writeValue(out);
-            tree.children.packedNotes().write(out);
+            Notes.write(tree.children.leaves(), out);
         } else if (tree.isEmpty()) {
             out.writeByte(NOTHING);
         } else {

@@ -12,8 +12,9 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +43,7 @@ final class JsonNode implements Siblings {
     final JsonEdits edits;
     final Children children;
 
-    /// The nodes below it that show nothing, ordered by step.
+    /// See [HiddenChildren].
     final @Nullable Siblings hidden;
 
     private final DotSet awaited;
@@ -124,37 +125,20 @@ final class JsonNode implements Siblings {
     /// The child at a step, shown or hidden; null if there is none.
     @Nullable JsonNode child(PathStep child) {
         var spot = find(child);
-        if (spot != null || hidden == null) {
-            return spot == null ? null : spot.node();
-        }
-        var near = LeafTree.leaf(hidden, LeafTree.last(hidden, leaf -> order(leaf, child) <= 0));
-        return order(near, child) == 0 ? (JsonNode) near : null;
+        return spot == null ? HiddenChildren.find(hidden, child) : spot.node();
     }
 
     /// Whether an edit at or below it [is exact][JsonEdit#isExact].
     boolean hasExactEdits() {
         return edits.list().stream().anyMatch(each -> each.edit().isExact())
-                || Stream.concat(contestedChildren().stream(), hiddenNodes().stream())
-                        .anyMatch(JsonNode::hasExactEdits);
+                || Stream.concat(contestedChildren().stream(), LeafTree.list(hidden).stream())
+                        .anyMatch(leaf -> leaf instanceof JsonNode child && child.hasExactEdits());
     }
 
     List<JsonNode> contestedChildren() {
         return LeafTree.list(children.pieces(), Siblings::isContested).stream()
                 .map(JsonNode.class::cast)
                 .toList();
-    }
-
-    List<JsonNode> hiddenNodes() {
-        return hidden == null
-                ? List.of()
-                : LeafTree.list(hidden).stream().map(JsonNode.class::cast).toList();
-    }
-
-    /// All children as nodes. Call [#attached] first.
-    List<JsonNode> allChildren() {
-        var all = shown == null ? new ArrayList<JsonNode>() : children.nodes(shown.dot());
-        all.addAll(hiddenNodes());
-        return all;
     }
 
     // --- changes of its own entries
@@ -194,60 +178,10 @@ final class JsonNode implements Siblings {
                         : winner.dot().equals(shown.dot()) && winner.parts() == null;
         return keepsChildren
                 ? new JsonNode(step, exists, values, winner, edits, children, hidden)
-                : regroup(exists, values, winner, edits);
+                : Regrouping.apply(this, exists, values, winner, edits);
     }
 
-    /// Gives the value that was shown its own parts, and shows the winner's with all other
-    /// children.
-    private JsonNode regroup(
-            boolean exists, List<Assigned> values, @Nullable Assigned winner, JsonEdits edits) {
-        var loose = new ArrayList<>(hiddenNodes());
-        var changed = new ArrayList<>(values);
-        if (shown != null && !children.isEmpty()) {
-            var at = changed.indexOf(shown);
-            if (at < 0) {
-                loose.addAll(children.nodes(shown.dot()));
-            } else {
-                changed.set(at, shown.withParts(ownParts(shown.dot(), loose)));
-            }
-        }
-        var parts = winner == null || winner.parts() == null ? Children.NONE : winner.parts();
-        var bare = winner == null ? null : winner.withParts(null);
-        changed.replaceAll(value -> value == winner ? bare : value);
-        var node = new JsonNode(step, exists, List.copyOf(changed), bare, edits, parts, null);
-        for (var child : loose) {
-            node =
-                    node.updateChild(
-                            child.step,
-                            (part, owner) ->
-                                    part.isEmpty() ? child.under(owner) : child.plus(part, owner));
-        }
-        return node;
-    }
-
-    /// The children that have only parts of the shown value. It adds the others to a list.
-    private Children ownParts(Dot owner, List<JsonNode> others) {
-        if (hasOnlyParts(children)) {
-            return children;
-        }
-        var packer = new Packer();
-        for (var leaf : children.leaves()) {
-            if (leaf instanceof TextRun run && run.hasOnlyParts()) {
-                packer.add(run);
-                continue;
-            }
-            for (var child : Children.nodes(leaf, owner)) {
-                if (child.hasOnlyParts()) {
-                    packer.add(child);
-                } else {
-                    others.add(child);
-                }
-            }
-        }
-        return Children.of(packer.pieces());
-    }
-
-    private static boolean hasOnlyParts(Children children) {
+    static boolean hasOnlyParts(Children children) {
         return children.leaves().stream()
                 .allMatch(leaf ->
                         leaf instanceof TextRun run
@@ -255,7 +189,11 @@ final class JsonNode implements Siblings {
                                 : ((JsonNode) leaf).hasOnlyParts());
     }
 
-    private boolean hasOnlyParts() {
+    boolean fitsInRun() {
+        return isPackable() && cost() <= SMALL;
+    }
+
+    boolean hasOnlyParts() {
         return isPackable() && isPlainPart() && hasOnlyParts(children);
     }
 
@@ -270,7 +208,7 @@ final class JsonNode implements Siblings {
     }
 
     /// Adds the value of a node that has only that value and its parts.
-    private JsonNode plus(JsonNode other, @Nullable Dot owner) {
+    JsonNode plus(JsonNode other, @Nullable Dot owner) {
         return plus(other, exists || other.exists, owner);
     }
 
@@ -301,23 +239,18 @@ final class JsonNode implements Siblings {
     /// Changes a child, shown or hidden. A missing one is empty.
     JsonNode updateChild(PathStep child, Update update) {
         var spot = find(child);
-        var at = hidden == null ? 0 : LeafTree.last(hidden, leaf -> order(leaf, child) <= 0);
-        var near = spot != null || hidden == null ? null : (JsonNode) LeafTree.leaf(hidden, at);
-        var wasHidden = near != null && near.step.equals(child);
-        var before = spot != null ? spot.node() : near != null && wasHidden ? near : empty(child);
+        var wasHidden = spot == null ? HiddenChildren.find(hidden, child) : null;
+        var before = spot != null ? spot.node() : wasHidden != null ? wasHidden : empty(child);
         var after = update.apply(before, ownerOf(child));
         if (after == before) {
             return this;
         }
         var visible = after.shown == null ? null : after;
-        var others = hidden;
         var invisible = visible == null && !after.isEmpty() ? after : null;
-        if (wasHidden) {
-            others = LeafTree.replace(hidden, at, at + 1, invisible);
-        } else if (invisible != null) {
-            at += hidden != null && order(LeafTree.leaf(hidden, at), child) < 0 ? 1 : 0;
-            others = LeafTree.replace(hidden, at, at, invisible);
-        }
+        var others =
+                wasHidden == null && invisible == null
+                        ? hidden
+                        : HiddenChildren.with(hidden, child, invisible);
         return with(
                 spot != null
                         ? children.with(spot, visible)
@@ -325,8 +258,15 @@ final class JsonNode implements Siblings {
                 others);
     }
 
-    private static int order(Siblings leaf, PathStep step) {
-        return ((JsonNode) leaf).step.compareTo(step);
+    /// Changes the hidden children of a run. A change of another child may replace the run.
+    ///
+    /// @param drops accepts dots whose entries the update drops
+    JsonNode updateRun(HiddenRun run, Predicate<Dot> drops, UnaryOperator<JsonNode> update) {
+        var rest =
+                run.run().notes().allDots(drops)
+                        ? List.<JsonNode>of()
+                        : run.nodes().stream().map(update).toList();
+        return with(children, HiddenChildren.replace(Objects.requireNonNull(hidden), run, rest));
     }
 
     JsonNode with(Children children, @Nullable Siblings hidden) {
@@ -344,7 +284,7 @@ final class JsonNode implements Siblings {
         others.sort(Comparator.comparing(child -> child.step));
         var packer = new Packer();
         visible.forEach(packer::add);
-        return with(Children.of(packer.pieces()), LeafTree.<Siblings>of(others));
+        return with(Children.of(packer.pieces()), HiddenChildren.of(others.iterator()));
     }
 
     /// Moves the [Assigned#parts] at one step to the child there.
@@ -376,23 +316,24 @@ final class JsonNode implements Siblings {
 
     /// The same for all steps.
     JsonNode attached() {
-        var node = this;
-        for (var i = 0; i < values.size(); i++) {
-            var value = values.get(i);
-            if (value.parts() != null) {
-                var all = new TreeMap<PathStep, JsonNode>();
-                node.allChildren().forEach(child -> all.put(child.step, child));
-                for (var part : value.parts().nodes(value.dot())) {
-                    var old = all.getOrDefault(part.step, empty(part.step));
-                    all.put(part.step, old.plus(part, ownerOf(part.step)));
-                }
-                node = node.withValue(i, value.withParts(null)).withChildren(all.values());
-            }
+        if (values.stream().allMatch(value -> value.parts() == null)) {
+            return this;
         }
-        return node;
+        var all = new AttachedChildren(this);
+        var packer = new Packer();
+        all.shown().forEachRemaining(packer::add);
+        var bare = values.stream().map(value -> value.withParts(null)).toList();
+        return new JsonNode(
+                step,
+                exists,
+                bare,
+                shown,
+                edits,
+                Children.of(packer.pieces()),
+                HiddenChildren.of(all.hidden()));
     }
 
-    private JsonNode withValue(int index, Assigned hiddenValue) {
+    JsonNode withValue(int index, Assigned hiddenValue) {
         var changed = new ArrayList<>(values);
         changed.set(index, hiddenValue);
         return new JsonNode(step, exists, List.copyOf(changed), shown, edits, children, hidden);
@@ -402,13 +343,12 @@ final class JsonNode implements Siblings {
 
     /// The note of a packable node.
     Note note() {
+        return note(children.notes());
+    }
+
+    Note note(List<Note> inner) {
         var value = value();
-        return new Note(
-                0,
-                firstKey(),
-                value.isPart() ? null : value.dot(),
-                value.folded(),
-                children.notes());
+        return new Note(0, firstKey(), value.isPart() ? null : value.dot(), value.folded(), inner);
     }
 
     /// A packable node as the only child of a slice.

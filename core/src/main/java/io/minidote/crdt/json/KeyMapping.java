@@ -1,5 +1,6 @@
 package io.minidote.crdt.json;
 
+import io.minidote.base.Iterators;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -93,7 +94,11 @@ public record KeyMapping(List<PathStep> path, OrderKey longKey) implements Weigh
             }
             children = children.end(packer, first, last + 1, null);
         }
-        return array.with(children, LeafTree.<Siblings>of(mapAll(array.hiddenNodes())));
+        var hidden =
+                Iterators.flatMap(
+                        HiddenChildren.nodes(array.hidden),
+                        node -> mapAll(List.of(node)).iterator());
+        return array.with(children, HiddenChildren.of(hidden));
     }
 
     private List<JsonNode> mapAll(List<JsonNode> nodes) {

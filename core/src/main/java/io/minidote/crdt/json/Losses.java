@@ -34,11 +34,15 @@ public final class Losses {
     /// @param node null if it showed nothing
     private record Earlier(JsonPlace place, @Nullable JsonNode node) {}
 
+    /// After this many losses, further elements of runs are only counted.
+    private static final int MOST_OF_RUNS = 2_000;
+
     private final Supplier<Content> before;
     private final Visit root;
     private final Predicate<Dot> isMeant;
     private final List<Beaten> found = new ArrayList<>(0);
     private @Nullable JsonNode earlierRoot;
+    private long unlisted;
 
     /// Accepts the dots that count although the earlier state did not show them.
     private Predicate<Dot> isNew = _ -> false;
@@ -72,6 +76,11 @@ public final class Losses {
                 .toList();
     }
 
+    /// The number of losses that the latest search has omitted.
+    public long unlisted() {
+        return unlisted;
+    }
+
     public List<Beaten> everywhere() {
         search(root);
         return found;
@@ -84,6 +93,7 @@ public final class Losses {
         isNew = stamp.dot()::equals;
         cause = stamp;
         found.clear();
+        unlisted = 0;
         List<PathStep> listed = null;
         for (var change : effect.changes()) {
             var path = change.path();
@@ -137,13 +147,38 @@ public final class Losses {
                     addEdits(visit);
                 }
             }
-            case JsonEffect.RemoveRange _ -> search(visit, node.hiddenNodes(), visit.listed);
+            case JsonEffect.RemoveRange _ -> searchHidden(visit, visit.listed);
             case JsonEffect.Assign _, JsonEffect.Remove _, JsonEffect.Clear _ -> search(visit);
         }
     }
 
     private void search(Visit visit, List<JsonNode> children, DotSet listed) {
         children.forEach(child -> search(new Visit(visit, child, listed)));
+    }
+
+    private void searchHidden(Visit visit, DotSet listed) {
+        for (var leaf : LeafTree.list(visit.node.hidden)) {
+            if (!(leaf instanceof HiddenRun run)) {
+                search(new Visit(visit, (JsonNode) leaf, listed));
+            } else if (run.awaited().anyMatch(isMeant)) {
+                if (found.size() < MOST_OF_RUNS) {
+                    search(visit, run.nodes(), listed);
+                } else {
+                    count(visit, run);
+                }
+            }
+        }
+    }
+
+    /// Counts the elements of a run without listing them.
+    private void count(Visit visit, HiddenRun run) {
+        var array = earlier(visit).node;
+        if (array != null && array.value().isArray()) {
+            unlisted +=
+                    run.run().slice().nodes(Content.TOP).stream()
+                            .filter(each -> isMeant.test(each.value().dot()))
+                            .count();
+        }
     }
 
     private void search(Visit visit) {
@@ -163,7 +198,7 @@ public final class Losses {
         }
         // A hidden object may equal the shown one only because its members have lost, too.
         search(visit, node.attachedToUnstable().contestedChildren(), listed);
-        search(visit, node.hiddenNodes(), listed);
+        searchHidden(visit, listed);
     }
 
     private boolean isLost(Visit visit, Assigned value) {

@@ -1,8 +1,6 @@
 package io.minidote.crdt.json;
 
 import io.minidote.clock.Dot;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
@@ -100,8 +98,10 @@ record Merging(Seen mine, Seen theirs, LongConsumer room) {
                 }
             }
         }
-        left.hiddenNodes().forEach(child -> result.add(child, right.child(child.step), child));
-        for (var child : right.hiddenNodes()) {
+        HiddenChildren.nodes(left.hidden)
+                .forEachRemaining(child -> result.add(child, right.child(child.step), child));
+        for (var each = HiddenChildren.nodes(right.hidden); each.hasNext(); ) {
+            var child = each.next();
             if (left.child(child.step) == null) {
                 result.add(null, child, child);
             }
@@ -119,10 +119,10 @@ record Merging(Seen mine, Seen theirs, LongConsumer room) {
 
         private final JsonNode parent;
         private final Packer packer = new Packer();
-        private final List<JsonNode> hidden = new ArrayList<>();
+        private @Nullable Siblings hidden;
 
         /// The shown children that have left their place in the order.
-        private final List<JsonNode> moved = new ArrayList<>();
+        private Children moved = Children.NONE;
 
         MergedChildren(JsonNode parent) {
             this.parent = parent;
@@ -141,16 +141,24 @@ record Merging(Seen mine, Seen theirs, LongConsumer room) {
                     && child.firstKey().equals(current.firstKey())) {
                 room.accept(child.copyBytes() + (child.isPackable() ? 0 : NODE_BYTES));
                 packer.add(child);
+            } else if (child.shown != null) {
+                room.accept(2 * child.copyBytes() + (child.isPackable() ? 0 : NODE_BYTES));
+                moved = moved.with(child);
             } else if (!child.isEmpty()) {
-                room.accept(NODE_BYTES + Math.min(child.weight(), Siblings.SMALL));
-                (child.shown == null ? hidden : moved).add(child);
+                var before = hiddenWeight();
+                hidden = HiddenChildren.with(hidden, step, child);
+                room.accept(Math.clamp(hiddenWeight() - before, 0, NODE_BYTES + Siblings.SMALL));
             }
         }
 
+        private long hiddenWeight() {
+            return hidden == null ? 0 : hidden.weight();
+        }
+
         JsonNode build() {
-            hidden.sort(Comparator.comparing(child -> child.step));
-            var node = parent.with(Children.of(packer.pieces()), LeafTree.<Siblings>of(hidden));
-            for (var child : moved) {
+            var node = parent.with(Children.of(packer.pieces()), hidden);
+            for (var each = new ChildCursor(parent.with(moved, null)); each.hasNext(); ) {
+                var child = each.next();
                 node = node.updateChild(child.step, (_, _) -> child);
             }
             return node;

@@ -10,6 +10,7 @@ import io.minidote.json.JsonText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -33,21 +34,28 @@ final class NodeCodec {
 
     private NodeCodec() {}
 
-    /// The first pass only counts, so the bytes are never in memory together.
     static void writeWithLength(JsonNode root, CausalWriter outer) {
-        var counter = new CausalWriter();
-        counter.drainInto(_ -> {});
-        write(root, counter);
-        outer.writeVarint(counter.total());
+        writeWithLength(CausalWriter::new, out -> write(root, out), outer);
+    }
 
-        var out = new CausalWriter();
+    /// The first pass only counts, so the bytes are never in memory together.
+    ///
+    /// @return the writer of the second pass
+    static CausalWriter writeWithLength(
+            Supplier<CausalWriter> writers, Consumer<CausalWriter> content, CausalWriter outer) {
+        var counter = writers.get();
+        counter.drainInto(_ -> {});
+        content.accept(counter);
+        outer.writeVarint(counter.total());
+        var out = writers.get();
         out.drainInto(bytes -> {
             while (bytes.hasRemaining()) {
                 outer.writeRaw(bytes, Math.min(PIECE, bytes.remaining()));
             }
         });
-        write(root, out);
+        content.accept(out);
         out.drain();
+        return out;
     }
 
     private static Bytes write(JsonNode root) {
@@ -56,8 +64,7 @@ final class NodeCodec {
         return out.toBytes();
     }
 
-    private static void write(JsonNode any, CausalWriter out) {
-        var node = any.attached();
+    private static void write(JsonNode node, CausalWriter out) {
         if (node.step instanceof PathStep.Element) {
             out.writeBoolean(node.exists);
         }
@@ -68,7 +75,9 @@ final class NodeCodec {
         writeEdits(node.edits.list(), out);
         out.writeVarint(node.edits.known());
         var packable = new ArrayList<Siblings>();
-        for (var leaf : node.children.leaves()) {
+        var children = new AttachedChildren(node);
+        for (var each = children.shown(); each.hasNext(); ) {
+            var leaf = each.next();
             if (leaf.isPackable()) {
                 packable.add(leaf);
             } else {
@@ -77,7 +86,7 @@ final class NodeCodec {
             }
         }
         writePacked(packable, node, out);
-        node.hiddenNodes().forEach(child -> writeChild(child, out));
+        children.hidden().forEachRemaining(child -> writeChild(child, out));
         out.writeByte(END);
     }
 
@@ -95,7 +104,7 @@ final class NodeCodec {
             out.writeByte(parent.value().text().at(0));
             all.writeChildren(out);
             out.writeByte(parent.value().text().at(1));
-            Notes.of(Children.notes(leaves)).write(out);
+            Notes.write(leaves, out);
             leaves.clear();
         }
     }

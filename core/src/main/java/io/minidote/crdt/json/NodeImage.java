@@ -31,7 +31,8 @@ final class NodeImage {
     private static void writeSiblings(@Nullable Siblings siblings, ImageWriter image) {
         var leaves = LeafTree.list(siblings);
         image.count(leaves.size());
-        for (var leaf : leaves) {
+        for (var any : leaves) {
+            var leaf = any instanceof HiddenRun hidden ? hidden.run() : any;
             var out = image.item();
             out.writeBoolean(leaf instanceof TextRun);
             if (leaf instanceof TextRun run) {
@@ -66,7 +67,9 @@ final class NodeImage {
         var children = Children.of(readSiblings(depth, image));
         var hidden = readSiblings(depth, image);
         image.require(
-                hidden.stream().allMatch(JsonNode.class::isInstance), "hidden children as nodes");
+                hidden.stream().noneMatch(leaf -> leaf instanceof TextRun run && !run.isInserted()),
+                "only inserted elements in hidden runs");
+        hidden.replaceAll(leaf -> leaf instanceof TextRun run ? HiddenRun.of(run) : leaf);
         return new JsonNode(
                 step,
                 exists,

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// A list of [Note]s as bytes, about three for each.
 ///
@@ -79,41 +80,112 @@ record Notes(List<ReplicaId> replicas, Bytes bytes) implements Weighed {
         out.writeVarint(notes.size());
         Note last = null;
         for (var note : notes) {
-            var key = note.key();
-            var base = last == null ? OrderKey.FIRST : last.key();
-            var form =
-                    note.follows(last)
-                            ? IMPLIED
-                            : key.sharesInsert(base)
-                                    ? OFFSET
-                                    : key.offset == 0 && key.sharesSlot(base) ? INSERT : ANY_KEY;
-            var gap = note.index() - (last == null ? 0L : last.index() + 1L);
-            var dot = note.dot();
-            out.writeVarint(
-                    gap << FLAG_BITS
-                            | form
-                            | (dot == null ? 0 : HAS_DOT)
-                            | (note.folded() == 0 ? 0 : HAS_RANK)
-                            | (note.inner().isEmpty() ? 0 : HAS_INNER));
-            if (form == OFFSET) {
-                out.writeSigned(key.offset - base.offset);
-            } else if (form == INSERT && key.replica != null) {
-                encode(key.replica, key.counter, counters, out);
-            } else if (form == ANY_KEY) {
-                var shared = key.sharedSteps(base);
-                out.writeVarint(shared);
-                OrderKey.write(key, shared, out);
-            }
-            if (dot != null) {
-                encode(dot.replica(), dot.counter(), counters, out);
-            }
-            if (note.folded() > 0) {
-                out.writeVarint(note.folded());
-            }
+            encodeHead(note, last, !note.inner().isEmpty(), counters, out);
             if (!note.inner().isEmpty()) {
                 encode(note.inner(), counters, out);
             }
             last = note;
+        }
+    }
+
+    /// The same for the notes of packable children.
+    private static void encodeLeaves(
+            List<Siblings> leaves, int count, Counters counters, CausalWriter out) {
+        out.writeVarint(count);
+        var _ =
+                visit(
+                        leaves,
+                        (note, last, below, inner) -> {
+                            encodeHead(
+                                    note,
+                                    last,
+                                    inner > 0 || !note.inner().isEmpty(),
+                                    counters,
+                                    out);
+                            if (inner > 0) {
+                                encodeLeaves(below, inner, counters, out);
+                            } else if (!note.inner().isEmpty()) {
+                                encode(note.inner(), counters, out);
+                            }
+                        });
+    }
+
+    private interface Visitor {
+        /// @param note without its inner notes if the child is a leaf itself
+        /// @param below the children of such a child
+        /// @param inner the number of their notes
+        void visit(Note note, @Nullable Note last, List<Siblings> below, int inner);
+    }
+
+    /// Passes the notes of [Children#notes], but decodes one run at a time.
+    ///
+    /// @return their number
+    private static int visit(List<Siblings> leaves, Visitor visitor) {
+        Note last = null;
+        var count = 0;
+        var index = 0;
+        for (var leaf : leaves) {
+            var below =
+                    leaf instanceof JsonNode node ? node.children.leaves() : List.<Siblings>of();
+            var inner = count(below);
+            var own =
+                    leaf instanceof TextRun run
+                            ? run.slice().notes()
+                            : List.of(((JsonNode) leaf).note(List.of()));
+            var first = Note.of(own, 0).at(index);
+            var notes = new ArrayList<Note>();
+            if (inner > 0 || first.hasFacts() || !first.follows(last)) {
+                notes.add(first);
+            }
+            for (var note : own.subList(Note.before(own, 1), own.size())) {
+                notes.add(note.at(index + note.index()));
+            }
+            for (var note : notes) {
+                visitor.visit(note, last, below, inner);
+                last = note;
+            }
+            count += notes.size();
+            index += leaf.count();
+        }
+        return count;
+    }
+
+    private static int count(List<Siblings> leaves) {
+        return visit(leaves, (_, _, _, _) -> {});
+    }
+
+    private static void encodeHead(
+            Note note, @Nullable Note last, boolean hasInner, Counters counters, CausalWriter out) {
+        var key = note.key();
+        var base = last == null ? OrderKey.FIRST : last.key();
+        var form =
+                note.follows(last)
+                        ? IMPLIED
+                        : key.sharesInsert(base)
+                                ? OFFSET
+                                : key.offset == 0 && key.sharesSlot(base) ? INSERT : ANY_KEY;
+        var gap = note.index() - (last == null ? 0L : last.index() + 1L);
+        var dot = note.dot();
+        out.writeVarint(
+                gap << FLAG_BITS
+                        | form
+                        | (dot == null ? 0 : HAS_DOT)
+                        | (note.folded() == 0 ? 0 : HAS_RANK)
+                        | (hasInner ? HAS_INNER : 0));
+        if (form == OFFSET) {
+            out.writeSigned(key.offset - base.offset);
+        } else if (form == INSERT && key.replica != null) {
+            encode(key.replica, key.counter, counters, out);
+        } else if (form == ANY_KEY) {
+            var shared = key.sharedSteps(base);
+            out.writeVarint(shared);
+            OrderKey.write(key, shared, out);
+        }
+        if (dot != null) {
+            encode(dot.replica(), dot.counter(), counters, out);
+        }
+        if (note.folded() > 0) {
+            out.writeVarint(note.folded());
         }
     }
 
@@ -219,9 +291,29 @@ record Notes(List<ReplicaId> replicas, Bytes bytes) implements Weighed {
     void write(CausalWriter out) {
         out.writeBytes(bytes);
         if (!isEmpty()) {
-            out.writeVarint(replicas.size());
-            replicas.forEach(out::writeReplica);
+            writeReplicas(replicas, out);
         }
+    }
+
+    /// Writes the notes of packable children. Decoded together, they would take thirty times their
+    /// bytes.
+    static void write(List<Siblings> leaves, CausalWriter out) {
+        var count = count(leaves);
+        if (count == 0) {
+            NONE.write(out);
+            return;
+        }
+        var used =
+                NodeCodec.writeWithLength(
+                        () -> new CausalWriter(new ReplicaNumbers()),
+                        inner -> encodeLeaves(leaves, count, new Counters(), inner),
+                        out);
+        writeReplicas(replicas(used.numbers()), out);
+    }
+
+    private static void writeReplicas(List<ReplicaId> replicas, CausalWriter out) {
+        out.writeVarint(replicas.size());
+        replicas.forEach(out::writeReplica);
     }
 
     /// Reads bytes that this replica has written.

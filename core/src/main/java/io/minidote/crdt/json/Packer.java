@@ -32,7 +32,7 @@ final class Packer {
                     append(run.slice());
                 }
             }
-            case JsonNode node when node.isPackable() && node.cost() <= Siblings.SMALL -> {
+            case JsonNode node when node.fitsInRun() -> {
                 makeRoom(
                         node.cost()
                                 - (node.isPlainPart()

@@ -26,6 +26,10 @@ record Removal(Seen seen, LongConsumer room) {
             return first.compareTo(key) <= 0 && key.compareTo(last) <= 0;
         }
 
+        boolean meets(HiddenRun run) {
+            return run.firstKey().compareTo(last) <= 0 && first.compareTo(run.lastKey()) <= 0;
+        }
+
         boolean has(PathStep step) {
             return step instanceof PathStep.Element(var key, var dot)
                     && has(key)
@@ -57,18 +61,49 @@ record Removal(Seen seen, LongConsumer room) {
 
     /// Drops them at and below some elements.
     JsonNode range(JsonNode node, OrderKey first, OrderKey last, Dot array) {
-        var isShown = node.shown != null && node.shown.dot().equals(array);
-        return children(isShown ? node : node.attached(), new Range(first, last, array));
+        var range = new Range(first, last, array);
+        var rest = node;
+        for (var i = 0; i < node.values.size(); i++) {
+            var value = node.values.get(i);
+            if (value.parts() != null && value.dot().equals(array)) {
+                var alone =
+                        JsonNode.empty(node.step).with(true, List.of(value), JsonEdits.NONE, array);
+                rest = rest.withValue(i, value.withParts(children(alone, range).children));
+            }
+        }
+        return children(rest, range);
+    }
+
+    private JsonNode hidden(JsonNode node, @Nullable Range range) {
+        var rest = node;
+        var leaves = LeafTree.list(node.hidden);
+        for (var leaf : leaves) {
+            if (leaf instanceof HiddenRun run
+                    && (range == null || range.meets(run))
+                    && !run.run().notes().allDots(seen.has().negate())) {
+                var isInside =
+                        range == null || range.has(run.firstKey()) && range.has(run.lastKey());
+                rest =
+                        rest.updateRun(
+                                run,
+                                dot -> isInside && seen.has(dot),
+                                child ->
+                                        range == null || range.has(child.step)
+                                                ? all(child, null)
+                                                : child);
+            }
+        }
+        for (var leaf : leaves) {
+            if (leaf instanceof JsonNode child && (range == null || range.has(child.step))) {
+                rest = rest.updateChild(child.step, this::all);
+            }
+        }
+        return rest;
     }
 
     /// @param range null for all children
     private JsonNode children(JsonNode node, @Nullable Range range) {
-        var rest = node;
-        for (var child : node.hiddenNodes()) {
-            if (range == null || range.has(child.step)) {
-                rest = rest.updateChild(child.step, this::all);
-            }
-        }
+        var rest = node.hidden == null ? node : hidden(node, range);
         var children = rest.children;
         var pieces = children.pieces();
         if (pieces == null || range != null && !rest.value().isArray()) {
@@ -108,7 +143,8 @@ record Removal(Seen seen, LongConsumer room) {
             if (isMeant && seen.has(owner) && run.notes().allDots(seen.has())) {
                 return true;
             }
-            if (!seen.has(owner) && run.notes().allDots(seen.has().negate())) {
+            if ((!seen.has(owner) || run.isInserted())
+                    && run.notes().allDots(seen.has().negate())) {
                 packer.add(run);
                 return false;
             }

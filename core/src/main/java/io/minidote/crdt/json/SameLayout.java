@@ -17,7 +17,10 @@ final class SameLayout {
                 && one.edits.known() == other.edits.known()
                 && one.edits.list().equals(other.edits.list())
                 && of(one.children, other.children)
-                && inPairs(one.hiddenNodes(), other.hiddenNodes(), SameLayout::ofLeaves);
+                && inPairs(
+                        LeafTree.list(one.hidden),
+                        LeafTree.list(other.hidden),
+                        SameLayout::ofLeaves);
     }
 
     static boolean of(@Nullable Children one, @Nullable Children other) {

@@ -5,10 +5,10 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.DotSet;
 
-/// Children of one container that follow each other: one [JsonNode], a [TextRun], or a branch of
-/// these.
+/// Children of one container that follow each other: one [JsonNode], a [TextRun], a [HiddenRun], or
+/// a branch of these.
 sealed interface Siblings extends LeafTree<Siblings>, Weighed
-        permits JsonNode, TextRun, Siblings.Branch {
+        permits JsonNode, TextRun, HiddenRun, Siblings.Branch {
 
     /// The greatest [#cost] of a run, and of a document that is kept as one text.
     int SMALL = 4_096;

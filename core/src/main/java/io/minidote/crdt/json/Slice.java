@@ -35,6 +35,16 @@ record Slice(Bytes text, int from, int to, int count, List<Note> notes, boolean 
         return new Slice(text, start, end, last - first, some, areMembers);
     }
 
+    /// The children before an index.
+    Slice head(int index) {
+        return index == count ? this : part(0, index, from, at(index).start() - 1);
+    }
+
+    /// The children from an index on.
+    Slice tail(int index) {
+        return part(index, count, index == count ? to : at(index).start(), to);
+    }
+
     /// The number of children that precede one with this key and name.
     int countBefore(OrderKey key, Bytes name) {
         var low = 0;

@@ -5,6 +5,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,9 @@ final class Stabilization {
         }
         var due = due(node.children.pieces(), stable);
         due.addAll(due(node.hidden, stable));
+        if (node.hidden != null) {
+            due.sort(Comparator.comparing(JsonNode.class::isInstance)); // the runs come first
+        }
         var changed = node;
         var done = 0;
         for (var child : due) {
@@ -68,9 +72,14 @@ final class Stabilization {
             }
             quota.spend(1);
             changed =
-                    changed.updateChild(
-                            ((JsonNode) child).step,
-                            (same, above) -> apply(same, above, stable, quota));
+                    child instanceof HiddenRun run
+                            ? changed.updateRun(
+                                    run,
+                                    stable::contains,
+                                    each -> apply(each, null, stable, Quota.unlimited()))
+                            : changed.updateChild(
+                                    ((JsonNode) child).step,
+                                    (same, above) -> apply(same, above, stable, quota));
         }
         return quota.isSpent()
                         && (isDue(changed.children.pieces(), stable)

@@ -26,6 +26,12 @@ record TextRun(Bytes text, int count, OrderKey firstKey, Notes notes, boolean ar
         return notes.replicas().isEmpty();
     }
 
+    /// Whether it has only inserted elements.
+    boolean isInserted() {
+        return !firstKey.isLiteral()
+                && notes.list().stream().noneMatch(note -> note.key().isLiteral());
+    }
+
     @Override
     public Bytes firstName() {
         return areMembers ? text.slice(1, Texts.endOfString(text, 0) - 1) : Bytes.EMPTY;
