@@ -60,6 +60,9 @@ public final class BackupReads {
     private static final long RECORD_OVERHEAD = 48;
     private static final long WORD_OVERHEAD = 10;
 
+    /// Keeps a high estimate from reaching the total before the last key.
+    private static final long LIGHTEST_KEY = 32;
+
     /// The bytes of a request or transaction that are not available to its portion.
     private static final int HEADER_BYTES = 512;
 
@@ -207,6 +210,7 @@ public final class BackupReads {
         private long exported;
 
         private long rest;
+        private long keysLeft;
 
         Moment(Supplier<View> views, String form, long largest) {
             this.views = views;
@@ -224,15 +228,16 @@ public final class BackupReads {
 
         Answer begin() {
             var view = views.get();
-            var keys = buckets.stream().mapToLong(each -> view.bucket(each).count()).sum();
+            keysLeft = buckets.stream().mapToLong(each -> view.bucket(each).count()).sum();
             return Answer.many(
                     Answer.bulk(ClockText.print(view.membership().abridged(view.clock()))),
-                    Answer.number(keys));
+                    Answer.number(keysLeft));
         }
 
         Answer progress() {
             var total = views.get().objects().weight();
-            return Answer.many(Answer.number(Math.min(exported, total)), Answer.number(total));
+            var most = Math.max(0, total - LIGHTEST_KEY * keysLeft);
+            return Answer.many(Answer.number(Math.min(exported, most)), Answer.number(total));
         }
 
         Answer next() {
@@ -273,6 +278,7 @@ public final class BackupReads {
                                         (name, types) -> waiting.add(Map.entry(name, types)));
             }
             var next = waiting.remove();
+            keysLeft = Math.max(0, keysLeft - 1);
             key = next.getKey();
             data = form.equals("KEYS") ? single(rights()) : data(next.getValue());
             return true;

@@ -19,7 +19,7 @@ record Cargo(Kind kind, Location at, long number, List<Bytes> words) {
         /// Deletes the keys of the slots from the first word to the second.
         CLEAR,
         /// Replaces a key by the portion in the word, or adds to it. The number is its expiry, or
-        /// 0.
+        /// 0. The sender may give the word in several parts, so that it copies no long value.
         PORTION,
         /// Adds the portion in each word to a key, all concurrently. The number is its expiry.
         CONCURRENT,
@@ -55,8 +55,14 @@ record Cargo(Kind kind, Location at, long number, List<Bytes> words) {
         out.writeBytes(at.bucket());
         out.writeBytes(at.key());
         out.writeVarint(number);
-        out.writeVarint(words.size());
-        words.forEach(out::writeBytes);
+        if (kind == Kind.PORTION) {
+            out.writeVarint(1);
+            out.writeVarint(words.stream().mapToLong(Bytes::length).sum());
+            words.forEach(out::writeRaw);
+        } else {
+            out.writeVarint(words.size());
+            words.forEach(out::writeBytes);
+        }
     }
 
     /// @throws io.minidote.base.MalformedBytes if the data is damaged

@@ -4,8 +4,8 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.clock.VectorClock;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.export.KeyChanges;
+import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.shard.Slots;
 import io.minidote.state.Location;
@@ -48,7 +48,7 @@ final class Feed implements AutoCloseable {
     record Plan(String move, List<Integer> lastSlots, long most) {}
 
     /// @param loads the cargo for each new shard
-    record Batch(long number, List<Bytes> loads) {}
+    record Batch(long number, List<Answer> loads) {}
 
     final String id = UUID.randomUUID().toString();
     final Plan plan;
@@ -292,8 +292,9 @@ final class Feed implements AutoCloseable {
             }
         }
         isOverfull = bytes > most;
-        FreeHeap.require(bytes);
-        return new Batch(++number, loads.stream().map(ByteWriter::toBytes).toList());
+        return new Batch(
+                ++number,
+                loads.stream().<Answer>map(load -> new Answer.Parts(load.toParts())).toList());
     }
 
     @Override

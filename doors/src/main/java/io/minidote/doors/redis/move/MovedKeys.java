@@ -91,12 +91,11 @@ final class MovedKeys {
     }
 
     private static Iterator<Cargo> cargo(Location at, long due, Portion portion) {
-        FreeHeap.require(portion.bytes());
         var pieces = portion.pieces();
         var first =
                 pieces.stream().map(each -> each.isConcurrent() ? each.singles().getFirst() : each);
-        var data = new Portion(portion.continues(), first.toList()).write();
-        var all = new ArrayList<>(List.of(new Cargo(Cargo.Kind.PORTION, at, due, List.of(data))));
+        var data = new Portion(portion.continues(), first.toList()).writeParts();
+        var all = new ArrayList<>(List.of(new Cargo(Cargo.Kind.PORTION, at, due, data)));
         for (var piece : pieces) {
             if (piece.isConcurrent()) {
                 all.add(new Cargo(Cargo.Kind.CONCURRENT, at, due, singles(piece)));
@@ -106,6 +105,7 @@ final class MovedKeys {
     }
 
     private static List<Bytes> singles(Piece piece) {
+        FreeHeap.require(piece.bytes());
         return piece.singles().stream()
                 .map(one -> new Portion(true, List.of(one)).write())
                 .toList();

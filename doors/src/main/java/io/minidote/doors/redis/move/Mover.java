@@ -34,6 +34,7 @@ import java.util.NoSuchElementException;
 import java.util.TreeSet;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -227,6 +228,10 @@ final class Mover {
         var found = new ArrayList<Bytes>();
         for (var bucket : view.objects().buckets()) {
             if (MovedKeys.areShared(bucket)) {
+                var bytes = new LongAdder();
+                view.forEachKey(
+                        bucket, key -> bytes.add(MovedKeys.size(view, new Location(bucket, key))));
+                FreeHeap.require(2 * bytes.sum());
                 view.forEachKey(
                         bucket,
                         key -> {
@@ -297,8 +302,7 @@ final class Mover {
         reply.put("keys", Answer.number(feed.sentKeys()));
         reply.put("stale", Answer.number(feed.staleKeys()));
         reply.put("number", Answer.number(batch == null ? 0 : batch.number()));
-        var loads = batch == null ? List.<Bytes>of() : batch.loads();
-        reply.put("loads", new Answer.Many(loads.stream().<Answer>map(Answer.Bulk::new).toList()));
+        reply.put("loads", new Answer.Many(batch == null ? List.of() : batch.loads()));
         return Answer.pairs(reply);
     }
 
