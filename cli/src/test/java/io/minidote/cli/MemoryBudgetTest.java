@@ -1,39 +1,24 @@
 package io.minidote.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 import static org.awaitility.Awaitility.await;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.client.Reply;
-import io.minidote.client.RespConnection;
-import io.minidote.local.FreePorts;
-import io.minidote.local.LocalCluster;
-import io.minidote.local.NodePlace;
-import io.minidote.local.NodeProcess;
-import io.minidote.local.Surroundings;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
-import java.util.Random;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,42 +27,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 
 /// A node with 512 MiB stays below 90 % of them, and keeps all that it has acknowledged.
 @Tag("slow")
-class MemoryBudgetTest {
-
-    private static final long MOST_KIBIBYTES = 512 * 1024 * 9 / 10;
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
-
-    @TempDir private Path folder;
-    private NodeProcess node;
-
-    @BeforeEach
-    void start() throws Exception {
-        node = start(place("n1"));
-        node.awaitServing(PATIENCE);
-    }
-
-    private NodePlace place(String name) throws IOException {
-        var ports = FreePorts.find(2);
-        return LocalCluster.place(folder, name, ports.get(0), ports.get(1));
-    }
-
-    private static NodeProcess start(NodePlace place, String... more) throws IOException {
-        var settings =
-                new ArrayList<>(
-                        List.of(
-                                "--snapshot-log-bytes",
-                                "128 MiB",
-                                "--log-retention-bytes",
-                                "64 MiB"));
-        settings.addAll(List.of(more));
-        var small = List.of("env", "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=512m -XX:TieredStopAtLevel=1");
-        return NodeProcess.start(place, new Surroundings(small), 1, settings);
-    }
-
-    @AfterEach
-    void kill() throws InterruptedException {
-        node.kill();
-    }
+class MemoryBudgetTest extends BudgetScenario {
 
     @ParameterizedTest(name = "{0} values of {1} bytes from {2} clients")
     @CsvSource({"5500, 20000, 4", "110, 1000000, 110"})
@@ -295,180 +245,6 @@ class MemoryBudgetTest {
         assertWithinBudget();
     }
 
-    /// Each of the large values fills a region of the heap, so they don't fit twice.
-    @ParameterizedTest(name = "{0} values of {1} bytes")
-    @CsvSource({"5500, 20000", "140, 600000"})
-    void aPeerJoinsAndLaterMergesAStateInWhichAllValuesAreNew(int keys, int bytes)
-            throws Exception {
-        write(keys, "a".repeat(bytes), 2);
-        var donor = "127.0.0.1:" + node.place().peerPort();
-        var peer = start(place("n2"), "--join", donor);
-        try {
-            peer.awaitServing(PATIENCE);
-            assertWithinBudget(peer);
-            peer.kill();
-            Files.delete(peer.place().log());
-            var last = "c".repeat(bytes);
-            for (var value : List.of("b".repeat(bytes), "d".repeat(bytes), last)) {
-                write(keys, value, 2);
-            }
-            try (var client = connect()) {
-                for (var i = 0;
-                        i < 3;
-                        i++) { // the log is pruned up to the snapshot before the last
-                    client.incr("snapshots");
-                    client.save();
-                }
-            }
-
-            peer = start(peer.place(), "--join", donor);
-            var back = peer;
-            await().atMost(PATIENCE)
-                    .until(() -> back.probe("GET", "snapshots").equals(new Reply.Text("3")));
-            assertThat(peer.probe("GET", "k0").text()).isEqualTo(last);
-            assertThat(peer.place().log())
-                    .content()
-                    .contains("put the state of another node on disk")
-                    .doesNotContain("a reader still holds");
-            assertWithinBudget(peer);
-            assertWithinBudget();
-        } finally {
-            peer.kill();
-        }
-    }
-
-    /// The first node's writes don't fit beside the peer's, but it has deleted them.
-    @Test
-    void healedNodesPassWritesThatWereDeleted() throws Exception {
-        var peer = joinedPeer();
-        try (var client = connect()) {
-            peer.probe("MINIDOTE.ADMIN", "cut", "n1").orFail();
-            var value = "v".repeat(100_000);
-            write(1_150, value, 1);
-            client.flushDB();
-            for (var key = 0; key < 600; key++) {
-                peer.probe("SET", "b" + key, value).orFail();
-            }
-            heal(peer);
-            await().atMost(PATIENCE).until(() -> client.dbSize() == 601);
-            assertThat(peer.probe("DBSIZE")).isEqualTo(new Reply.Number(601));
-            assertWithinBudget(peer);
-            assertWithinBudget();
-        } finally {
-            peer.kill();
-        }
-    }
-
-    @Test
-    void anAbandonedMoveKeepsNoDataDuringAMergeInPlace() throws Exception {
-        write(140, "a".repeat(600_000), 2);
-        var peer = joinedPeer();
-        try (var client = connect()) {
-            peer.probe("MINIDOTE.MOVE", "NEXT", "move", "1000000", "16383", "", "0", "0").orFail();
-            peer.probe("MINIDOTE.ADMIN", "cut", "n1").orFail();
-            for (var letter : List.of("b", "c", "d")) {
-                write(140, letter.repeat(600_000), 2);
-                client.save();
-            }
-            heal(peer);
-            assertThat(peer.place().log())
-                    .content()
-                    .contains("in place,")
-                    .doesNotContain("a reader still holds");
-            assertWithinBudget(peer);
-        } finally {
-            peer.kill();
-        }
-    }
-
-    private NodeProcess joinedPeer() throws Exception {
-        var peer =
-                start(
-                        place("n2"),
-                        "--test-faults=true",
-                        "--join",
-                        "127.0.0.1:" + node.place().peerPort());
-        peer.awaitServing(PATIENCE);
-        return peer;
-    }
-
-    /// Returns when the peer has all writes of the first node.
-    private void heal(NodeProcess peer) {
-        node.probe("SET", "healed", "yes").orFail();
-        peer.probe("MINIDOTE.ADMIN", "heal", "all", "--timeout", "1ms");
-        await().atMost(PATIENCE)
-                .failFast(() -> !peer.isAlive())
-                .until(() -> peer.probe("GET", "healed").equals(new Reply.Text("yes")));
-    }
-
-    /// The copy takes minutes. The donor must neither wait for it, nor keep the new values for it.
-    @Test
-    void aFullDonorTakesOverwritesBesideASlowJoin() throws Exception {
-        kill();
-        node = start(place("n1"), "--peer-max-rate", "4Mbit/s");
-        node.awaitServing(PATIENCE);
-        var value = incompressible();
-        try (var client = node.connect(PATIENCE)) {
-            var keys = fill(client, value);
-            client.call("DEL", "k0").orFail();
-            var peer = start(place("n2"), "--join", "127.0.0.1:" + node.place().peerPort());
-            try {
-                await().atMost(PATIENCE)
-                        .until(() -> peer.probe("GET", "k1").toString().contains("%"));
-                for (var key = 1; key < keys; key++) {
-                    client.call("SET", "k" + key, value).orFail();
-                }
-                assertThat(peer.probe("GET", "k1")).matches(it -> it.failsWith("LOADING"));
-            } finally {
-                peer.kill();
-            }
-        }
-        assertWithinBudget();
-    }
-
-    @Test
-    void aHalfReceivedStateGivesWayToTheDataOfClients() throws Exception {
-        var peer =
-                start(
-                        place("n2"),
-                        "--join",
-                        "127.0.0.1:" + node.place().peerPort(),
-                        "--peer-max-rate",
-                        "120Mbit/s");
-        var value = incompressible();
-        try {
-            peer.awaitServing(PATIENCE);
-            kill();
-            try (var client = peer.connect(PATIENCE)) {
-                for (var i = 1; i <= 270; i++) {
-                    client.call("SET", "theirs" + i % 90, value).orFail();
-                    if (i > 267) { // the log is pruned up to the snapshot before the last
-                        client.call("SAVE").orFail();
-                    }
-                }
-            }
-            node = start(node.place());
-            var states = node.place().data().resolve("snapshots").toFile();
-            await().atMost(PATIENCE)
-                    .until(() ->
-                            Arrays.stream(states.listFiles())
-                                    .anyMatch(file -> file.length() > 50 << 20));
-            Operator.signal("STOP", peer);
-            await().atMost(PATIENCE)
-                    .until(() ->
-                            node.probe("MINIDOTE.ADMIN", "status")
-                                    .toString()
-                                    .contains("interrupted"));
-            node.awaitServing(PATIENCE);
-            try (var client = node.connect(PATIENCE)) {
-                assertThat(fill(client, value)).isGreaterThan(85);
-            }
-        } finally {
-            peer.kill();
-        }
-        assertWithinBudget();
-    }
-
     /// Each string takes two regions of the heap.
     @Test
     void documentsOfLongStringsAreRefusedBeforeTheHeapIsFull() throws Exception {
@@ -485,7 +261,7 @@ class MemoryBudgetTest {
         assertWithinBudget();
     }
 
-    /// A value of 1 MiB. The list leaves room for one copy of a long value, but not for two.
+    /// The list leaves room for one copy of a long value, but not for two.
     @Test
     void longestValuesLeaveANodeWhoseHeapIsFull() throws Exception {
         kill();
@@ -511,6 +287,57 @@ class MemoryBudgetTest {
                             folder.resolve(command).toString());
             assertThat(said.exitCode()).as(said.err()).isZero();
             assertThat(said.out()).contains("4 keys");
+        }
+        assertThat(movedBytes()).isGreaterThan(3L * longest.length());
+        assertWithinBudget();
+    }
+
+    /// Takes all batches of a resharding.
+    private long movedBytes() throws IOException {
+        try (var client = node.connect(PATIENCE).inBytes()) {
+            var bytes = 0L;
+            var feed = "";
+            for (var number = 0; number < 1_000; number++) {
+                var reply =
+                        client.call(
+                                        "MINIDOTE.MOVE",
+                                        "NEXT",
+                                        "move",
+                                        "32000000",
+                                        "16383",
+                                        feed,
+                                        "" + number,
+                                        "0")
+                                .orFail()
+                                .many();
+                feed = reply.get(1).text();
+                var loads = reply.getLast().texts();
+                if (loads.isEmpty()) {
+                    break;
+                }
+                bytes += loads.getFirst().length();
+            }
+            return bytes;
+        }
+    }
+
+    /// Each append leaves a note in the document. Decoded, they exceed the free heap.
+    @Test
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    void aFullNodeHashesADocumentOfManyAppends() throws Exception {
+        try (var client = node.connect(PATIENCE)) {
+            client.call("JSON.SET", "document", "$", "[]").orFail();
+            for (var i = 0; i < 600; i++) {
+                client.call(
+                                "EVAL",
+                                "for i = 1, 2000 do redis.call('JSON.ARRAPPEND', KEYS[1], '$', 1) end",
+                                "1",
+                                "document")
+                        .orFail();
+            }
+            var _ = fill(client, incompressible());
+
+            assertThat(client.call("MINIDOTE.ADMIN", "digest").text()).contains("bucket 0");
         }
         assertWithinBudget();
     }
@@ -547,66 +374,5 @@ class MemoryBudgetTest {
             }
         }
         assertWithinBudget();
-    }
-
-    private static String incompressible() {
-        var bytes = new byte[3 << 18];
-        new Random(1).nextBytes(bytes);
-        return Base64.getEncoder().encodeToString(bytes);
-    }
-
-    /// Returns the number of keys that the node has taken.
-    private static int fill(RespConnection client, String value) throws IOException {
-        for (var keys = 0; keys < 200; keys++) {
-            var reply = client.call("SET", "k" + keys, value);
-            if (reply.failsWith("OOM")) {
-                return keys;
-            }
-            reply.orFail();
-        }
-        throw new AssertionError("the node does not get full");
-    }
-
-    private Jedis connect() {
-        return new Jedis("127.0.0.1", node.place().redisPort(), (int) PATIENCE.toMillis());
-    }
-
-    /// Each client sends its keys in one pipeline.
-    private void write(int keys, String text, int clients) throws Exception {
-        var value = text.getBytes(UTF_8);
-        var writers =
-                IntStream.range(0, clients)
-                        .<Callable<List<Object>>>mapToObj(first ->
-                                () -> {
-                                    try (var client = connect();
-                                            var pipeline = client.pipelined()) {
-                                        for (var key = first; key < keys; key += clients) {
-                                            pipeline.set(("k" + key).getBytes(UTF_8), value);
-                                        }
-                                        return pipeline.syncAndReturnAll();
-                                    }
-                                })
-                        .toList();
-        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (var replies : threads.invokeAll(writers)) {
-                assertThat(replies.get()).containsOnly("OK");
-            }
-        }
-    }
-
-    private void assertWithinBudget() throws IOException {
-        assertWithinBudget(node);
-    }
-
-    private static void assertWithinBudget(NodeProcess node) throws IOException {
-        var status = Path.of("/proc/%d/status".formatted(node.pid()));
-        assumeThat(Path.of("/proc/self")).exists();
-        var peak =
-                Files.readAllLines(status).stream()
-                        .filter(line -> line.startsWith("VmHWM:"))
-                        .findFirst()
-                        .orElseThrow();
-        System.out.println(peak);
-        assertThat(Long.parseLong(peak.replaceAll("\\D", ""))).isLessThan(MOST_KIBIBYTES);
     }
 }

@@ -1,6 +1,7 @@
 package io.minidote.codec;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
 import io.minidote.base.MalformedBytes;
 import io.minidote.base.SharedBytes;
 import io.minidote.base.Weighed;
@@ -10,6 +11,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.image.ImageReader;
 import io.minidote.state.Objects;
+import io.minidote.state.Scope;
 import io.minidote.state.Slot;
 import java.util.Arrays;
 import java.util.function.LongPredicate;
@@ -30,6 +32,10 @@ final class ImageChunkReader implements Weighed {
     private ImageReader image = new ImageReader(null, this::hasRoom);
 
     LongPredicate fits = _ -> true;
+    Scope scope = Scope.ALL;
+
+    /// Whether the first page of this image was only a key outside the scope.
+    private boolean skips;
 
     /// The numbers of the current bucket's records.
     private @Nullable ReplicaNumbers numbers;
@@ -77,7 +83,11 @@ final class ImageChunkReader implements Weighed {
                     fill(in);
                 }
                 case ImageChunks.OBJECT -> {
-                    objects.put(decode(in, this::readObject), in);
+                    if (skips) {
+                        beginImage();
+                    } else {
+                        objects.put(decode(in, this::readObject), in);
+                    }
                     count++;
                 }
                 case ImageChunks.BUCKET -> readBucket();
@@ -92,6 +102,11 @@ final class ImageChunkReader implements Weighed {
     private void fill(CausalReader in) {
         var length = filled + missing;
         var more = Math.min(missing, in.remaining());
+        if (skips) {
+            in.returnTo(in.position() + more);
+            missing -= more;
+            return;
+        }
         var end = filled + more;
         if (end > part.length) {
             part = Arrays.copyOf(part, end >= length / TRUSTED_PART ? length : 2 * end);
@@ -104,6 +119,14 @@ final class ImageChunkReader implements Weighed {
             if (kind == ImageChunks.ARRAY) {
                 image.addArray(Bytes.owning(part));
             } else {
+                skips =
+                        scope.keys().isPresent()
+                                && image.weight() == 0
+                                && Decoded.of(
+                                                new CausalReader(Bytes.owning(part)),
+                                                ImageChunkReader::readKey)
+                                        instanceof Decoded.Value<Key<?, ?, ?>>(var key)
+                                && !scope.needs(key);
                 image.addPage(Bytes.owning(part));
             }
             part = new byte[0];
@@ -132,9 +155,12 @@ final class ImageChunkReader implements Weighed {
     }
 
     private Objects.Entry<?, ?, ?> readObject() {
-        var in = image.item();
+        return readObject(readKey(image.item()));
+    }
+
+    private static Key<?, ?, ?> readKey(CausalReader in) {
         var type = FrameCodec.readType(in);
-        return readObject(new Key<>(in.readBytes(), in.readBytes(), type));
+        return new Key<>(in.readBytes(), in.readBytes(), type);
     }
 
     private <S extends Crdt<S, O, E>, O, E> Objects.Entry<S, O, E> readObject(Key<S, O, E> key) {
@@ -146,6 +172,11 @@ final class ImageChunkReader implements Weighed {
 
     private void endImage() {
         image.end();
+        beginImage();
+    }
+
+    private void beginImage() {
+        skips = false;
         image = new ImageReader(shared, this::hasRoom);
     }
 

@@ -26,6 +26,10 @@ final class ImageChunks implements ImageWriter.Sink {
 
     static final int BUCKET = 5;
 
+    /// From this weight on, the key of an object has a page of its own, so readers can skip the
+    /// rest.
+    private static final long LARGE = 256 << 10;
+
     private final int chunkBytes;
     private final SavedCodec.Sink chunks;
     private final ByteWriter out = new ByteWriter();
@@ -61,6 +65,9 @@ final class ImageChunks implements ImageWriter.Sink {
 
     <S extends Crdt<S, O, E>, O, E> void write(Objects.Entry<S, O, E> object) {
         FrameCodec.writeKey(object.key(), image.item());
+        if (object.state().weight() >= LARGE) {
+            image.endPage();
+        }
         object.key().type().writeImage(object.state(), image);
         image.end();
         begin(OBJECT);

@@ -264,6 +264,7 @@ public final class SavedCodec {
                             Objects.NONE.builder(),
                             Objects.NONE::get,
                             object -> scope.needs(object.key())));
+            images.scope = scope;
         }
 
         /// @param known its objects are used in place of equal decoded ones

@@ -9,10 +9,13 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.View;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -50,6 +53,9 @@ final class ClientRequests {
 
     /// Blocked updates know of the keys that expired up to this time, in milliseconds.
     private long expiredUpTo;
+
+    /// The views of transactions past their timeout. Their clients may read on while there is room.
+    private final List<WeakReference<View>> lapsed = new ArrayList<>();
 
     ClientRequests(
             ReplicaContext context, Writer writer, StrongHandler strong, FailoverHandler failover) {
@@ -335,7 +341,21 @@ final class ClientRequests {
                 .late(context.now)
                 .forEach(late -> late(late, context.published().clock()));
         var timeout = context.settings.openFor();
-        open.values().removeIf(each -> each.since().plus(timeout).isBefore(context.steadyTime));
+        for (var each = open.values().iterator(); each.hasNext(); ) {
+            var transaction = each.next();
+            if (transaction.since().plus(timeout).isBefore(context.steadyTime)) {
+                each.remove();
+                lapsed.removeIf(view -> view.refersTo(null));
+                lapsed.add(new WeakReference<>(transaction.view()));
+            }
+        }
+        if (!lapsed.isEmpty()
+                && (context.isShortOfMemory()
+                        || context.settings.eviction().isProcessFull()
+                        || context.state.oldBytes() > context.settings.memory().old())) {
+            takeBackLapsed(
+                    "it was open for longer than transaction.timeout, and its memory is needed");
+        }
         endOld();
     }
 
@@ -376,6 +396,16 @@ final class ClientRequests {
     void endOpen(String why) {
         open.values().forEach(each -> each.view().objects().takeBack(why));
         open.clear();
+        takeBackLapsed(why);
+    }
+
+    private void takeBackLapsed(String why) {
+        for (var each : lapsed) {
+            if (each.get() instanceof View view) {
+                view.objects().takeBack(why);
+            }
+        }
+        lapsed.clear();
     }
 
     private void late(Input.SessionRequest request, VectorClock clock) {

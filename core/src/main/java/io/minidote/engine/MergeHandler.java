@@ -13,6 +13,8 @@ import io.minidote.execution.StateMerge;
 import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.replica.Input.FetchFailed.Cause;
+import io.minidote.replica.MergePlan.TooLarge;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
@@ -21,7 +23,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Optional;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Merges the state of another replica, whose log no longer has the updates that are missing here,
@@ -42,20 +46,6 @@ final class MergeHandler {
     /// must be sent again afterwards.
     private static final int FULL_AND_STUCK_AFTER = 10;
 
-    /// A merge in place that has lacked memory.
-    ///
-    /// @param weight the largest weight of the data since then
-    private record TooLarge(Input.NotMerged failed, long weight, Instant until) {
-
-        /// Whether a later state is worth another pause: it is smaller, or its donor had room for
-        /// the updates of this replica.
-        boolean mayFit(VectorClock theirs, long bytes) {
-            var plan = failed.plan();
-            return hasShrunk(bytes, plan.theirBytes())
-                    || (theirs.covers(plan.mine()) && !plan.theirs().covers(plan.mine()));
-        }
-    }
-
     /// @param drafts whether its objects are written ahead
     /// @param first the number of its first slice
     private record Merging(
@@ -74,12 +64,22 @@ final class MergeHandler {
 
     final PauseTurns turns;
     private @Nullable MergePause pause;
-    private @Nullable TooLarge tooLarge;
+
+    /// By donor.
+    private final Map<ReplicaId, TooLarge> tooLarge = new TreeMap<>();
+
+    /// The largest weight of the data since the latest of them, and the time when all lapse.
+    private long heaviest;
+
+    private Instant tooLargeUntil = Instant.EPOCH;
 
     /// The number of other replicas' events here, and the time since which more have lacked memory.
     private long foreign;
 
     private Instant stuckSince = Instant.EPOCH;
+
+    /// The number of failed transfers before that time.
+    private long earlierFailures;
 
     MergeHandler(
             ReplicaContext context,
@@ -97,39 +97,60 @@ final class MergeHandler {
 
     /// Whether updates or a state of peers wait for memory here.
     boolean lacksMemory() {
-        return remoteApplier.lacksMemory() || context.stateFetcher.lacksMemory();
+        return remoteApplier.lacksMemory() || context.stateFetcher.isRefused(Cause.MEMORY);
     }
 
     /// Fetches a state if frames have no memory: later ones may remove the data that they add.
     void tick() {
-        var known = tooLarge;
-        if (known != null
-                && (hasShrunk(context.state.weight(), known.weight)
-                        || context.steadyTime.isAfter(known.until))) {
-            tooLarge = null;
-        } else if (known != null && context.state.weight() > known.weight) {
-            tooLarge = new TooLarge(known.failed, context.state.weight(), known.until);
+        if (!tooLarge.isEmpty()) {
+            reviewTooLarge();
         }
         if (!remoteApplier.lacksMemory() && !context.settings.eviction().isProcessFull()) {
-            stuckSince = context.steadyTime;
+            noteProgress();
             return;
         }
         var delivered = context.delivered();
-        var donor =
+        var donors =
                 context.antiEntropy().peers().stream()
                         .filter(peer ->
                                 peer.connected()
                                         && !delivered.covers(peer.clock())
                                         && mayFetch(peer.replica()))
-                        .max(Comparator.comparingLong(peer -> peer.clock().total()));
+                        .sorted(Comparator.comparingLong(peer -> -peer.clock().total()))
+                        .toList();
         var before = foreign;
         foreign = delivered.total() - delivered.get(context.self);
-        var patience = intervals(remoteApplier.lacksMemory() ? STUCK_AFTER : FULL_AND_STUCK_AFTER);
-        if (donor.isEmpty() || foreign != before) {
-            stuckSince = context.steadyTime;
-        } else if (context.steadyTime.isAfter(stuckSince.plus(patience))) {
-            context.stateFetcher.begin(donor.get().replica());
+        var patience = remoteApplier.lacksMemory() ? STUCK_AFTER : FULL_AND_STUCK_AFTER;
+        if (donors.isEmpty() || foreign != before) {
+            noteProgress();
+        } else if (context.steadyTime.isAfter(stuckSince.plus(intervals(patience)))) {
+            // One request in each interval. After a failure it goes to the next donor.
+            stuckSince = context.steadyTime.minus(intervals(patience - 1));
+            var failures = context.stateFetcher.failures() - earlierFailures;
+            context.stateFetcher.begin(
+                    donors.get(Math.floorMod(failures, donors.size())).replica());
         }
+    }
+
+    private void noteProgress() {
+        stuckSince = context.steadyTime;
+        earlierFailures = context.stateFetcher.failures();
+    }
+
+    private void reviewTooLarge() {
+        var weight = context.state.weight();
+        tooLarge.keySet().removeIf(context.membership()::isForgotten);
+        heaviest = Math.max(heaviest, weight);
+        if (hasShrunk(weight, heaviest) || context.steadyTime.isAfter(tooLargeUntil)) {
+            tooLarge.clear();
+        }
+    }
+
+    /// Whether a later state is worth another pause: it is smaller, or its donor had room for the
+    /// updates of this replica.
+    private static boolean mayFit(TooLarge known, VectorClock theirs, long bytes) {
+        return hasShrunk(bytes, known.theirBytes())
+                || (theirs.covers(known.mine()) && !known.theirs().covers(known.mine()));
     }
 
     private Duration intervals(int count) {
@@ -168,6 +189,8 @@ final class MergeHandler {
             case Input.StateFound found -> fetcher.found(found);
             case Input.StateStored stored -> fetcher.stored(stored);
             case Input.FetchFailed failed -> fetcher.failed(failed);
+            case Input.NotAdopted(var donor, var clock, var why, var took) ->
+                    fetcher.refused(donor, clock, why, Cause.DISK_FULL, took);
             case Input.StateLoaded loaded ->
                     fetcher.loaded(loaded).ifPresent(donor -> loaded(donor, loaded));
         }
@@ -287,7 +310,7 @@ final class MergeHandler {
         }
         if (tooMuch.isPresent()) {
             context.stateFetcher.refuse(
-                    MergeRefused.ofWeight(context.settings.memory()).why(), true);
+                    MergeRefused.ofWeight(context.settings.memory()).why(), Cause.MEMORY);
         }
         endMerge(hasDraft && (tooMuch.isPresent() || !mayDraft()));
         if (tooMuch.isPresent()) {
@@ -314,10 +337,12 @@ final class MergeHandler {
     }
 
     private void beginPause(ReplicaId donor, SavedState theirs) {
-        if (tooLarge != null
-                && !tooLarge.mayFit(theirs.view().clock(), context.stateFetcher.fileBytes())) {
-            context.stateFetcher.refuse(tooLarge.failed.why(), true);
-            return;
+        var ofDonor = tooLarge.get(donor);
+        for (var known : ofDonor == null ? tooLarge.values() : List.of(ofDonor)) {
+            if (!mayFit(known, theirs.view().clock(), context.stateFetcher.fileBytes())) {
+                context.stateFetcher.refuse(known.why(), Cause.MEMORY);
+                return;
+            }
         }
         context.note(
                 "the state of %s has no room beside the data: this node will pause to merge it"
@@ -338,7 +363,7 @@ final class MergeHandler {
             turns.want(false);
             discard(view);
         } else {
-            current.advance(turns);
+            current.advance(turns, tooLarge);
         }
     }
 
@@ -373,17 +398,14 @@ final class MergeHandler {
     void notMerged(Input.NotMerged failed) {
         var plan = failed.plan();
         context.stateFetcher.refused(
-                plan.donor(),
-                Optional.of(plan.theirs()),
-                failed.why(),
-                failed.lacksMemory(),
-                failed.pause());
-        if (failed.lacksMemory()) {
-            tooLarge =
-                    new TooLarge(
-                            failed,
-                            context.state.weight(),
-                            context.steadyTime.plus(intervals(StateFetcher.LONGEST_REST)));
+                plan.donor(), plan.theirs(), failed.why(), failed.cause(), failed.pause());
+        if (failed.cause() == Cause.MEMORY) {
+            tooLarge.putAll(plan.tooLarge());
+            tooLarge.put(
+                    plan.donor(),
+                    new TooLarge(plan.mine(), plan.theirs(), plan.theirBytes(), failed.why()));
+            heaviest = context.state.weight();
+            tooLargeUntil = context.steadyTime.plus(intervals(StateFetcher.LONGEST_REST));
         }
     }
 

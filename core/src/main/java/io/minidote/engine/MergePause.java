@@ -13,6 +13,7 @@ import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.TreeMap;
 
 /// Ends the replica for an [io.minidote.execution.InPlaceMerge]. It serves until it has its turn
@@ -82,7 +83,7 @@ final class MergePause {
     }
 
     /// Continues at the end of a step, when all its transactions are appended.
-    void advance(PauseTurns turns) {
+    void advance(PauseTurns turns, Map<ReplicaId, MergePlan.TooLarge> tooLarge) {
         if (step == Step.WAITING) {
             // With equal limits, all members that wait for a silent one would pause together.
             ahead = Math.max(ahead, turns.ahead());
@@ -96,7 +97,7 @@ final class MergePause {
             step = Step.OVER;
             context.hybridClock.follow(theirs.time(), context.machineClocks.now());
             var own = context.saved();
-            context.outbox.hold(new Action.MergeInPlace(own, plan(own)));
+            context.outbox.hold(new Action.MergeInPlace(own, plan(own, tooLarge)));
         }
     }
 
@@ -115,7 +116,7 @@ final class MergePause {
                                 !peer.connected() || peer.clock().get(context.self) >= issued);
     }
 
-    private MergePlan plan(SavedState own) {
+    private MergePlan plan(SavedState own, Map<ReplicaId, MergePlan.TooLarge> tooLarge) {
         var mine = own.view();
         var other = theirs.view();
         var heads = new TreeMap<>(own.heads());
@@ -147,6 +148,7 @@ final class MergePause {
                 context.settings,
                 Math.max(context.state.weight(), limit.max() + limit.reserve()),
                 context.lostWrites.copy(() -> clock),
-                evictor.fragmentsOfMerge(limit.max()));
+                evictor.fragmentsOfMerge(limit.max()),
+                new TreeMap<>(tooLarge));
     }
 }

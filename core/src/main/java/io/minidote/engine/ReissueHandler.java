@@ -7,6 +7,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.write.Evictor;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.ReissuedDots;
 import io.minidote.execution.Surroundings;
@@ -32,9 +33,11 @@ final class ReissueHandler {
 
     private final ReplicaContext context;
     private final Writer writer;
+    private final Evictor evictor;
     private final ReissuedDots reissuedDots;
 
-    ReissueHandler(ReplicaContext context, Writer writer) {
+    ReissueHandler(ReplicaContext context, Writer writer, Evictor evictor) {
+        this.evictor = evictor;
         this.context = context;
         this.writer = writer;
         reissuedDots = new ReissuedDots(context.self);
@@ -109,6 +112,10 @@ final class ReissueHandler {
             context.reply(id, new Response.Loading(writer.notYet()));
             return;
         }
+        if (!evictor.admits(builder, builder.growth())) {
+            context.reply(id, evictor.refusal());
+            return;
+        }
         var reissued =
                 new Transaction.Reissued(
                         original.replica(),
@@ -127,6 +134,7 @@ final class ReissueHandler {
         } else {
             reissuedDots.add(first, new Dot(context.self, context.delivered().get(context.self)));
             writer.replyUpdated(id, effects.size());
+            evictor.afterPeers();
         }
     }
 

@@ -107,7 +107,7 @@ public final class Replica {
         removalHandler =
                 new RemovalHandler(
                         context, writer, rightsHandler, strongHandler, faultHandler.accusations);
-        reissueHandler = new ReissueHandler(context, writer);
+        reissueHandler = new ReissueHandler(context, writer, writer.evictor);
         peerReports = new PeerReports(context, writer, clientRequests, removalHandler);
         promptReports = new PromptReports(context, peerReports);
         upgradeHandler = new UpgradeHandler(context, writer);
@@ -634,6 +634,11 @@ public final class Replica {
         context.outbox.endBatch();
     }
 
+    /// Takes the views of all interactive transactions back, after the last step.
+    public void endTransactions(String why) {
+        clientRequests.endOpen(why);
+    }
+
     /// Releases the actions whose data is on disk, and what depends on the newly published view.
     private void release() {
         if (context.outbox.release()) {
@@ -716,7 +721,8 @@ public final class Replica {
                         context.stateFetcher.bytes(),
                         context.donor.bytes(),
                         context.stateFetcher.failures(),
-                        context.stateFetcher.failure()),
+                        context.stateFetcher.failure(),
+                        context.stateFetcher.isRefused(Input.FetchFailed.Cause.DISK_FULL)),
                 comparisonHandler.status(),
                 new Status.Lost(context.lostWrites.count(), context.lostWrites.latest()),
                 context.copies.status(),

@@ -18,6 +18,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.json.JsonEffect;
+import io.minidote.crdt.pieces.Description;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
@@ -51,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 /// The working state: everything that this replica has applied, persisted or not. Only the thread
 /// that steps the replica uses it; clients read a [View] of it once that is on disk.
 public final class WorkingState implements BaseState {
+
+    /// From this weight on, values are compared in pieces: their copies could fill the heap.
+    private static final long LARGE_VALUE = 1 << 20;
 
     private ObjectsBuilder objects;
     private Stabilizer stabilizer = new Stabilizer();
@@ -170,7 +174,17 @@ public final class WorkingState implements BaseState {
             Key<S, O, E> key, View view, HybridTime time) {
         var now = get(key, time);
         var then = view.read(key);
-        return now == then || now.value().equals(then.value());
+        if (now == then || Math.max(now.weight(), then.weight()) < LARGE_VALUE) {
+            return now == then || now.value().equals(then.value());
+        }
+        var pieces = Description.of(key.type(), now);
+        var earlier = Description.of(key.type(), then);
+        while (pieces.hasNext() && earlier.hasNext()) {
+            if (!pieces.next().equals(earlier.next())) {
+                return false;
+            }
+        }
+        return pieces.hasNext() == earlier.hasNext();
     }
 
     @Override

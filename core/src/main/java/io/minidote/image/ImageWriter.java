@@ -81,6 +81,11 @@ public final class ImageWriter {
         item(Bytes.EMPTY);
     }
 
+    /// Ends the page behind the current item.
+    public void endPage() {
+        sink.page(page);
+    }
+
     /// Ends the image of an object.
     public void end() {
         sink.page(page);

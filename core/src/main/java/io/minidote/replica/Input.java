@@ -323,10 +323,16 @@ public sealed interface Input {
 
     /// An [Action.MergeInPlace] has failed, and this replica has its own data again.
     ///
-    /// @param lacksMemory false if a file was the cause
     /// @param pause the time without clients
-    record NotMerged(MergePlan plan, String why, boolean lacksMemory, Duration pause)
+    record NotMerged(MergePlan plan, String why, FetchFailed.Cause cause, Duration pause)
             implements Input {}
+
+    /// The disk had no room for an [Action.Adopt], and this replica has its own data again.
+    ///
+    /// @param clock that of the merged state
+    /// @param took the time of the transfer and the merge
+    record NotAdopted(ReplicaId donor, VectorClock clock, String why, Duration took)
+            implements OfTransfer {}
 
     /// An operator states that all nodes for which this replica waits have no data or never return.
     /// It founds the cluster, or continues with its own data.

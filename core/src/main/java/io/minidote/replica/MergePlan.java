@@ -5,6 +5,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.eviction.Fragments;
 import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// The facts that a merge in place needs from the replica that ends for it. It refers to none of
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param mostWeight the limit of the merged data
 /// @param lost the replica's lost writes so far
 /// @param fragments examines each merged key; null unless the replica evicts
+/// @param tooLarge the earlier failures by donor, for the next incarnation if this merge fails too
 public record MergePlan(
         ReplicaId donor,
         VectorClock mine,
@@ -26,7 +28,13 @@ public record MergePlan(
         Settings settings,
         long mostWeight,
         LostWrites lost,
-        @Nullable Fragments fragments) {
+        @Nullable Fragments fragments,
+        Map<ReplicaId, TooLarge> tooLarge) {
+
+    /// A state whose merge in place has lacked memory.
+    ///
+    /// @param mine the clock of the replica at that time
+    public record TooLarge(VectorClock mine, VectorClock theirs, long theirBytes, String why) {}
 
     /// Whether the donor's objects are the result.
     public boolean needsOnlyTheirs() {

@@ -105,6 +105,7 @@ public record Status(
     /// @param given number of complete states sent
     /// @param failures number of transfers to this replica that have ended early
     /// @param failure the reason for the latest of them
+    /// @param lacksDisk whether a needed state waits for room on the disk
     public record States(
             Optional<Transfer> fetching,
             List<Transfer> giving,
@@ -113,7 +114,8 @@ public record Status(
             long bytesFetched,
             long bytesGiven,
             long failures,
-            Optional<String> failure) {
+            Optional<String> failure,
+            boolean lacksDisk) {
         public States {
             giving = List.copyOf(giving);
         }

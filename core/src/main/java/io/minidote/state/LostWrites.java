@@ -131,15 +131,13 @@ public final class LostWrites {
         }
         var losses = after.lossesSince(before, self);
         var known = new HashSet<Place>(); // never iterated
-        var unlisted = 0L; // several effects may find the same ones
         for (var each : updates) {
             note(
                     each.key,
                     known,
                     losses.at(after.shortening().map(each.effect, each.stamp), each.stamp));
-            unlisted = Math.max(unlisted, losses.unlisted());
         }
-        addUnlisted(unlisted);
+        addUnlisted(losses.unlisted());
     }
 
     /// Records the writes that lost when an object was merged with another state.

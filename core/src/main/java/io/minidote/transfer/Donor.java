@@ -154,6 +154,9 @@ public final class Donor {
             proceed(transfer, ask.from());
         }
         admit();
+        if (queued.containsKey(by)) {
+            tell(by, new PeerMessage.StateComing(0, 0));
+        }
     }
 
     private void askedForNew(ReplicaId by) {

@@ -45,6 +45,9 @@ final class Fetch {
     /// The latest number of a [PeerMessage.StateComing]. Donors of earlier releases send none.
     long announced;
 
+    /// Whether the donor has said that other receivers come first.
+    boolean isQueued;
+
     boolean hasFile;
     boolean isDonorDown;
 
@@ -94,7 +97,12 @@ final class Fetch {
         return announced != 0;
     }
 
+    boolean isAnswered() {
+        return number != 0 || isResumable() || isQueued;
+    }
+
     void answered() {
+        isQueued = false;
         ignored = 0;
         silences = 0;
         excuses = 0;

@@ -9,6 +9,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.replica.Input.FetchFailed.Cause;
 import io.minidote.replica.Status;
 import io.minidote.state.MemoryLimit;
 import io.minidote.store.Layout;
@@ -43,6 +44,8 @@ public final class StateFetcher {
 
     public static final int LONGEST_REST = 900;
 
+    private static final String OCCUPIED = "serves other nodes first (limit.transfers)";
+
     private final ExchangeLimits limits;
     private final Transit transit;
     private final MemoryLimit memory;
@@ -50,13 +53,11 @@ public final class StateFetcher {
     private final TransferContext context;
     private @Nullable Fetch current;
 
-    /// The reason why the last state did not fit into the memory or onto the disk.
-    private Optional<String> refusal = Optional.empty();
+    /// A state that did not fit. It lapses when its updates have arrived as frames, or its donor is
+    /// forgotten.
+    private record Misfit(ReplicaId donor, VectorClock clock, Cause cause, String why) {}
 
-    private boolean lacksMemory;
-
-    /// The clock of that state. The refusal lapses when its updates have arrived as frames.
-    private Optional<VectorClock> refused = Optional.empty();
+    private Optional<Misfit> refusal = Optional.empty();
 
     private Instant attemptBegan = Instant.EPOCH;
 
@@ -140,9 +141,9 @@ public final class StateFetcher {
         return failure;
     }
 
-    /// Whether the last state did not fit into the memory.
-    public boolean lacksMemory() {
-        return refusal.isPresent() && lacksMemory;
+    /// Whether the last state was refused for this cause.
+    public boolean isRefused(Cause cause) {
+        return refusal.isPresent() && refusal.get().cause == cause;
     }
 
     /// Whether a state is being fetched or merged. An interrupted transfer does not count.
@@ -153,8 +154,7 @@ public final class StateFetcher {
     /// Whether the donor has lately sent chunks or said that it is working, or the state is being
     /// loaded or merged.
     public boolean isAdvancing() {
-        return now.isBefore(retriesUntil)
-                || current != null && isBusy() && (current.number != 0 || current.isResumable());
+        return now.isBefore(retriesUntil) || current != null && isBusy() && current.isAnswered();
     }
 
     /// The peer that was asked for a state and has not sent any of it.
@@ -166,9 +166,14 @@ public final class StateFetcher {
     /// not fit.
     public Optional<String> progress() {
         if (current == null) {
-            return refusal;
+            return refusal.map(Misfit::why);
         }
-        return current.number == 0 && !current.isResumable()
+        if (current.isQueued) {
+            return Optional.of(
+                    "waiting for the state of %s, which %s"
+                            .formatted(current.donor.name(), OCCUPIED));
+        }
+        return !current.isAnswered()
                 ? Optional.empty()
                 : transfer()
                         .map(it ->
@@ -307,6 +312,9 @@ public final class StateFetcher {
                     fetch.announced = number;
                     fetch.meter.expect(total);
                     answered(fetch);
+                } else if (number == 0 && fetch.number == 0) {
+                    fetch.isQueued =
+                            true; // its requests still count as ignored: another donor may be free
                 }
             }
             case PeerMessage.StateEnded(var number, var why) -> {
@@ -363,9 +371,7 @@ public final class StateFetcher {
             if (!memory.fits(fetch.unitBytes) && fetch.unitBytes > context.weight()) {
                 failed(
                         new Input.FetchFailed(
-                                fetch.attempt,
-                                Input.FetchFailed.Cause.MEMORY,
-                                StateLoader.tooHeavy(memory)));
+                                fetch.attempt, Cause.MEMORY, StateLoader.tooHeavy(memory)));
                 return;
             }
             take(fetch, chunk);
@@ -459,8 +465,8 @@ public final class StateFetcher {
                     notBefore = now.plus(intervals(pauseAfterDamage));
                     pauseAfterDamage = Math.min(2 * pauseAfterDamage + 1, PATIENCE);
                 }
-                case MEMORY -> refuse(failed.why() + "; raise memory.max", true);
-                case DISK_FULL -> refuse(failed.why() + "; give the disk more room", false);
+                case MEMORY -> refuse(failed.why() + "; raise memory.max", Cause.MEMORY);
+                case DISK_FULL -> refuse(failed.why(), Cause.DISK_FULL);
             }
         }
     }
@@ -496,15 +502,15 @@ public final class StateFetcher {
 
     /// Ends the attempt because the state does not fit, and postpones the next one.
     ///
-    /// @param reason with its remedy
-    public void refuse(String reason, boolean isOfMemory) {
+    /// @param reason for memory, with its remedy
+    public void refuse(String reason, Cause cause) {
         var fetch = current;
         if (fetch != null) {
             refused(
                     fetch.donor,
-                    fetch.clock,
+                    fetch.clock.orElseGet(() -> context.reportedBy(fetch.donor)),
                     reason,
-                    isOfMemory,
+                    cause,
                     Duration.between(attemptBegan, now));
             cancel(fetch);
         }
@@ -512,25 +518,20 @@ public final class StateFetcher {
 
     /// The same for an attempt that is over, and has taken this long.
     public void refused(
-            ReplicaId donor,
-            Optional<VectorClock> clock,
-            String reason,
-            boolean isOfMemory,
-            Duration took) {
-        var why = "the state of %s does not fit: %s".formatted(donor, reason);
+            ReplicaId donor, VectorClock clock, String reason, Cause cause, Duration took) {
+        var remedy = cause == Cause.DISK_FULL ? "; give the disk more room" : "";
+        var why = "the state of %s does not fit: %s%s".formatted(donor, reason, remedy);
         note(why);
         failures++;
         failure = Optional.of(why);
-        refusal = failure;
-        refused = clock;
-        lacksMemory = isOfMemory;
+        refusal = Optional.of(new Misfit(donor, clock, cause, why));
         var rest = REST_TO_WORK * took.dividedBy(limits.retryAfter());
         notBefore = now.plus(intervals(Math.clamp(rest, PATIENCE, LONGEST_REST)));
     }
 
     private void fail(Fetch fetch, String reason) {
         var until =
-                fetch.number != 0 && !fetch.isInterrupted()
+                fetch.isQueued || fetch.number != 0 && !fetch.isInterrupted()
                         ? now.plus(intervals(Fetch.MOST_REQUESTS))
                         : retriesUntil;
         end(
@@ -559,7 +560,9 @@ public final class StateFetcher {
 
     public void tick(Instant now) {
         this.now = now;
-        if (refusal.isPresent() && refused.filter(context.delivered()::covers).isPresent()) {
+        if (refusal.isPresent()
+                && (context.delivered().covers(refusal.get().clock)
+                        || context.isForgotten(refusal.get().donor))) {
             refusal = Optional.empty();
         }
         var fetch = current;
@@ -596,7 +599,11 @@ public final class StateFetcher {
             if (fetch.number != 0 && !fetch.isResumable()) {
                 tolerance = Math.min(2 * tolerance, TransferMeter.KEPT);
             }
-            fail(fetch, "the donor has not answered %d requests".formatted(fetch.ignored));
+            fail(
+                    fetch,
+                    fetch.isQueued
+                            ? "the donor " + OCCUPIED
+                            : "the donor has not answered %d requests".formatted(fetch.ignored));
         } else {
             ask(fetch);
         }

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.base.ByteTree;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
 import io.minidote.base.MalformedBytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.image.ImageWriter;
 import io.minidote.state.Objects;
+import io.minidote.state.Scope;
 import io.minidote.store.Layout;
 import java.util.ArrayList;
 import java.util.List;
@@ -123,5 +126,22 @@ class ImageChunksTest {
             }
         }
         assertThat(refused).isBetween(300, 900);
+    }
+
+    @Test
+    void aLargeObjectOutsideTheScopeTakesNoMemory() {
+        var objects = GrownObjects.of(AddWinsSet.TYPE, Layout.VALUES, 3, 2_500, 5_000);
+        var chunks = Images.chunks(objects, 1_000);
+        var small = new SavedCodec.Reader(Scope.of(List.of(Bytes.of(3))));
+
+        for (var chunk : chunks) {
+            assertThat(small.accept(chunk)).isInstanceOf(Decoded.Value.class);
+            assertThat(small.weight()).isLessThan(20_000);
+        }
+
+        assertThat(small.finish().view().objects().size(Images.BUCKET)).isOne();
+        var key = new Key<>(Images.BUCKET, Bytes.of(5_000), AddWinsSet.TYPE);
+        var large = Images.read(chunks, new SavedCodec.Reader(Scope.of(List.of(key.key()))));
+        assertThat(large.get(key).equals(objects.get(key))).isTrue();
     }
 }

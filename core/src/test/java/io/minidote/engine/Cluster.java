@@ -22,6 +22,7 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Input;
+import io.minidote.replica.Input.FetchFailed.Cause;
 import io.minidote.replica.Intent;
 import io.minidote.replica.KeyChange;
 import io.minidote.replica.Response;
@@ -339,7 +340,9 @@ final class Cluster {
                 replays.add(result.isReplayed());
                 outcome = result.input();
             } catch (MergeRefused refused) {
-                outcome = new Input.NotMerged(merge.plan(), refused.why(), true, Duration.ZERO);
+                outcome =
+                        new Input.NotMerged(
+                                merge.plan(), refused.why(), Cause.MEMORY, Duration.ZERO);
             }
             transfers.drop();
             restart();

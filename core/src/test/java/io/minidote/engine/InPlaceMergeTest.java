@@ -328,4 +328,82 @@ class InPlaceMergeTest extends TransferScenario {
             assertThat(b.replica.status().progress()).contains("raise memory.total");
         }
     }
+
+    @Test
+    void aRefusalLapsesWithItsDonor() {
+        begin(_ -> false);
+        write(a, 0, 90);
+        write(b, 100, 190);
+        a.prune();
+        b.prune();
+        healFor(20);
+        assertThat(a.replica.status().memory().holdsBackPeers()).isTrue();
+
+        cluster.wipe("b", 77);
+        pass(60);
+
+        assertThat(cluster.machine("b").view.objects().count(BUCKET).keys()).isEqualTo(90);
+        assertThat(a.replica.status().memory().holdsBackPeers()).isFalse();
+    }
+
+    /// Only b is cut off, and only its memory is limited.
+    private static Cluster threeWithSmallB() {
+        var three = Cluster.running("a", "b", "c");
+        three.layout = Layout.TINY.within(_ -> false);
+        three.memory.put("b", new MemoryLimit(125_000, 10_000));
+        three.machine("b").restart();
+        three.settle();
+        three.cut("a", "b");
+        three.cut("b", "c");
+        three.machine("b").step(new Input.Connected("a"), new Input.Connected("c"));
+        return three;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "c"})
+    void aDonorThatCannotWriteItsStateIsPassedOver(String name) {
+        var three = threeWithSmallB();
+        write(three.machine("a"), 0, 95);
+        delete(three.machine("a"), 0, 95);
+        write(three.machine("b"), 100, 150);
+        three.settle();
+        var broken = three.machine(name);
+        broken.holdFiles = true;
+        mend(three);
+
+        for (var i = 0; i < 60; i++) {
+            three.pass(500);
+            for (var number : List.copyOf(broken.transfers.outgoing.keySet())) {
+                broken.step(new Input.SendFailed(number, "the disk is full"));
+            }
+        }
+
+        assertThat(three.machine("b").view.clock()).isEqualTo(broken.view.clock());
+        assertThat(three.machine("b").replays).hasSize(1);
+    }
+
+    /// The state of a has the updates of b, and that of c is smaller.
+    @Test
+    void eachDonorWithTooMuchDataCostsOnePause() {
+        var three = threeWithSmallB();
+        three.cut("a", "c");
+        write(three.machine("b"), 100, 190);
+        write(three.machine("a"), 0, 90);
+        write(three.machine("c"), 200, 290);
+        three.deliverAll();
+        mend(three);
+        three.cut("a", "c");
+        three.fate =
+                message -> message.to().equals("c") ? withoutUpdates(message) : List.of(message);
+
+        for (var i = 0; i < 600; i++) {
+            three.pass(500);
+        }
+
+        assertThat(
+                        three.machine("b").wanted.stream()
+                                .filter(Action.MergeInPlace.class::isInstance)
+                                .count())
+                .isEqualTo(2);
+    }
 }

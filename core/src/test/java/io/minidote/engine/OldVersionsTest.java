@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.Action;
@@ -25,6 +26,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /// What open transactions keep of the data as it was has a limit.
@@ -139,5 +141,53 @@ class OldVersionsTest {
             System.gc();
         }
         assertThat(opened.view().read(key(1)).value().toString()).contains("0");
+    }
+
+    @Test
+    void aTransactionPastItsTimeoutLosesItsViewWhenMemoryIsShort() {
+        var replica = replica(Long.MAX_VALUE);
+        overwrite(replica, 0);
+        var opened = open(replica);
+        for (var second = 0; second < 120; second++) {
+            step(replica);
+        }
+        assertThat(isThere(opened.view())).isTrue();
+
+        step(replica, new Input.ShortOfMemory(true));
+        step(replica);
+
+        assertThat(isThere(opened.view())).isFalse();
+    }
+
+    @Test
+    void largeObjectsAreUnchangedIfTheirValuesAreEqual() {
+        var replica = replica(Long.MAX_VALUE);
+        var set = new Key<>(Bytes.of("0"), Bytes.of("set"), AddWinsSet.TYPE);
+        var members =
+                IntStream.range(0, 6_000).mapToObj(i -> Bytes.of(i + "m".repeat(200))).toList();
+        var results = new ArrayList<Boolean>();
+        for (var added : List.of(members, members.subList(0, 9), List.of(Bytes.of("new")))) {
+            var opened = open(replica);
+            step(
+                    replica,
+                    new Input.Update(
+                            Me.ME,
+                            VectorClock.EMPTY,
+                            now.plusSeconds(60),
+                            Change.all(
+                                    List.of(
+                                            new Change<>(
+                                                    set, new AddWinsSet.Operation.Add(added))))));
+            step(
+                    replica,
+                    new Input.Commit(
+                            Me.ME,
+                            opened.transaction(),
+                            List.of(set),
+                            _ -> new Intent.Outcome.Done("done")));
+            results.add(replies.removeLast() instanceof Response.Changed);
+        }
+
+        assertThat(results).containsExactly(true, false, true);
     }
 }

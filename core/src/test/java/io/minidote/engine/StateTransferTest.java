@@ -4,9 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
+import io.minidote.replica.FailoverSettings;
+import io.minidote.replica.FailoverSettings.BarrierMode;
+import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.state.View;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -179,5 +183,38 @@ class StateTransferTest extends TransferScenario {
         assertThat((long) a.value(COUNTER)).isGreaterThan(20);
         assertThat(cluster.machine("b").value(COUNTER)).isEqualTo(a.value(COUNTER));
         assertConverged(cluster);
+    }
+
+    @Test
+    void aMemberThatWaitsForItsTurnNamesTheLimitAndServesNoOldData() {
+        var cluster = Cluster.running("a", "b", "c", "d");
+        var donor = cluster.machine("a");
+        var away = List.of("b", "c", "d");
+        away.forEach(name -> cluster.cut("a", name));
+        fill(donor, "a");
+        cluster.settle();
+        donor.prune();
+        donor.holdFiles = true;
+        mend(cluster);
+        for (var name : away) {
+            cluster.machine(name).restart();
+            cluster.machine(name)
+                    .step(
+                            new Input.CheckIdentity(Duration.ofSeconds(3)),
+                            new Input.CatchUp(
+                                    new FailoverSettings(
+                                            Duration.ofSeconds(30), BarrierMode.CHANGES, true)));
+        }
+        cluster.introduce("a", "b", "c", "d");
+
+        for (var i = 0; i < 200; i++) {
+            cluster.pass(100);
+        }
+
+        assertThat(away)
+                .map(cluster::machine)
+                .noneMatch(each -> each.replica.isReadable())
+                .filteredOn(each -> each.notes.toString().contains("limit.transfers"))
+                .hasSize(1);
     }
 }

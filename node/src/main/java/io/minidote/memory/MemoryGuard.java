@@ -141,12 +141,12 @@ public final class MemoryGuard {
         }
     }
 
-    /// Reports the begin or the end of a merge in place.
+    /// Reports the begin or the end of a merge in place, or of a reload.
     public void reportMerge(boolean isRunning) {
         isMerging = isRunning;
     }
 
-    /// Whether the node drops its data for a merge in place. All readers must end.
+    /// Whether the node drops its data for a merge in place or a reload. All readers must end.
     public boolean isMerging() {
         return isMerging;
     }

@@ -81,7 +81,7 @@ public final class Administration {
         if (List.of("digest", "strong").contains(word)
                 && node.isStarted()
                 && node.memoryGuard().isMerging()) {
-            throw refusal("no %s now: this node is merging the state of another one", word);
+            throw refusal("no %s now: this node merges or reloads its data", word);
         }
         switch (word) {
             case "status", "members", "lost", "verify" -> report(word, more, answer);

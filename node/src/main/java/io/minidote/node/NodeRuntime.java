@@ -110,7 +110,7 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
             storage.stoppedCleanly();
             throw new UnusableDirectory(configuration.get(Setting.DATA_DIR), refusal.get());
         }
-        reissuer = new UpdateReissuer(storage, this);
+        reissuer = new UpdateReissuer(storage, this, memory);
         loop = new Loop(options, storage, link, clock, mailbox, failover, first, reissuer::begin);
         earlierViews = new EarlierViews(options, loop);
         readiness = new Readiness(this, options.diskWatch(), failover, indexes);

@@ -66,6 +66,7 @@ public final class Readiness {
     private final AtomicLong fullMemory = new AtomicLong();
     private final AtomicLong serving = new AtomicLong();
 
+    private volatile boolean lacksDiskForState;
     private volatile String redisAddress = "";
 
     Readiness(NodeRuntime node, DiskWatch disk, FailoverGate failover, IndexRebuilds indexes) {
@@ -121,6 +122,10 @@ public final class Readiness {
             found.put(
                     Kind.DISK_FULL,
                     "the disk of %s is full, and another member has room".formatted(path));
+        } else if (lacksDiskForState) {
+            found.put(
+                    Kind.DISK_FULL,
+                    "the disk of %s has no room for the state of another member".formatted(path));
         }
         if (fullMemory.get() >= CHECKS_UNTIL_FULL) {
             found.put(
@@ -149,6 +154,14 @@ public final class Readiness {
                                 it.memory().holdsBackPeers()
                                         || hasLacked && it.states().fetching().isPresent())
                         .isPresent();
+    }
+
+    /// The same for the disk.
+    private boolean lacksDisk() {
+        return loop.status()
+                .map(Status::states)
+                .filter(it -> it.lacksDisk() || lacksDiskForState && it.fetching().isPresent())
+                .isPresent();
     }
 
     /// Whether this node is not ready, and its clients have a better one. Any connected member is
@@ -211,6 +224,7 @@ public final class Readiness {
                 Thread.sleep(CHECK_EVERY);
                 count(fullDisk, loop.writer().diskFull());
                 count(fullMemory, lacksMemory());
+                lacksDiskForState = lacksDisk();
                 count(serving, node.isComplete());
                 if (!isHealthy()) {
                     askMembers();

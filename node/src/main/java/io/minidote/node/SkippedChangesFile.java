@@ -1,18 +1,28 @@
 package io.minidote.node;
 
 import io.minidote.broadcast.Tagged;
+import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.Crdt;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFile;
+import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.regex.Pattern;
 
 /// The file that lists for the operator which changes of a forgotten replica its successor has not
 /// reissued. It gets its final name when it is complete: while that name is missing, work is left.
@@ -29,15 +39,27 @@ final class SkippedChangesFile implements Closeable {
     private static final String END = "\n\n";
 
     private static final String INDENT = "    ";
+    private static final Pattern CHANGE = Pattern.compile(INDENT + "(\\S+):(\\d{1,18}) ");
+
+    /// An entry prints changes up to this many bytes together, and all [#SHORT] ones.
+    private static final int MOST_PRINTED = 1 << 20;
+
+    /// Also the part of a line that is read again.
+    private static final int SHORT = 1 << 10;
+
+    /// Neighbouring dots of a replica.
+    private record Block(String replica, long number) {
+        static final int DOTS = 1 << 10;
+    }
 
     private final Disk disk;
     private final DiskFile file;
 
-    /// The first lines of the entries that were there before.
+    /// The entries of one line that were there before.
     private final Set<String> titles = new HashSet<>();
 
     /// The names of the changes that were put aside before.
-    private final Set<String> changes = new HashSet<>();
+    private final Map<Block, BitSet> changes = new HashMap<>();
 
     private long length;
 
@@ -49,33 +71,56 @@ final class SkippedChangesFile implements Closeable {
         }
         if (disk.list().contains(UNFINISHED)) {
             file = disk.open(UNFINISHED);
-            var text = whole(file);
-            length = text.getBytes(StandardCharsets.UTF_8).length;
-            text.lines().forEach(this::learn);
+            readEntries();
         } else {
             file = disk.create(UNFINISHED, 0);
             disk.sync();
         }
     }
 
-    private static String whole(DiskFile file) throws IOException {
-        var bytes = ByteBuffer.allocate(Math.toIntExact(file.size()));
-        file.read(0, bytes);
-        var text = new String(bytes.array(), 0, bytes.position(), StandardCharsets.UTF_8);
-        return text.substring(0, text.lastIndexOf(END) < 0 ? 0 : text.lastIndexOf(END) + 2);
+    /// The file grows with the archived log, so it may exceed the heap.
+    private void readEntries() throws IOException {
+        var buffer = ByteBuffer.allocate(1 << 16);
+        var line = new ByteArrayOutputStream();
+        var entry = new ArrayList<String>();
+        for (var at = 0L; file.read(at, buffer.clear()) > 0; at += buffer.position()) {
+            for (var i = 0; i < buffer.position(); i++) {
+                if (buffer.get(i) != '\n') {
+                    if (line.size() < SHORT) {
+                        line.write(buffer.get(i));
+                    }
+                } else if (line.size() > 0) {
+                    entry.add(line.toString(StandardCharsets.UTF_8));
+                    line.reset();
+                } else {
+                    learn(entry);
+                    entry.clear();
+                    length = at + i + 1;
+                }
+            }
+        }
     }
 
-    private void learn(String line) {
-        if (line.startsWith(INDENT)) {
-            changes.add(line.substring(INDENT.length(), line.indexOf(' ', INDENT.length())));
-        } else {
-            titles.add(line);
+    private void learn(List<String> entry) {
+        if (entry.size() == 1) {
+            titles.add(entry.getFirst());
+        }
+        for (var line : entry) {
+            var change = CHANGE.matcher(line);
+            if (change.lookingAt()) {
+                var counter = Long.parseLong(change.group(2));
+                changes.computeIfAbsent(
+                                new Block(change.group(1), counter / Block.DOTS), _ -> new BitSet())
+                        .set((int) (counter % Block.DOTS));
+            }
         }
     }
 
     /// Whether the change of this name was put aside before.
     boolean have(Dot change) {
-        return changes.contains(change.toString());
+        var block =
+                changes.get(new Block(change.replica().toString(), change.counter() / Block.DOTS));
+        return block != null && block.get((int) (change.counter() % Block.DOTS));
     }
 
     /// @param why of each change that must not be reissued, by its place among the effects
@@ -89,7 +134,16 @@ final class SkippedChangesFile implements Closeable {
         words.append(", %d of what it did:".formatted(why.size()));
         why.forEach((place, reason) -> {
             var effect = effects.get(place);
-            var line = "%s %s: %s".formatted(effect.key(), effect.effect(), reason);
+            var bytes = bytes(effect);
+            var isPrinted = bytes <= SHORT || words.length() + bytes <= MOST_PRINTED;
+            var line =
+                    "%s %s: %s"
+                            .formatted(
+                                    effect.key(),
+                                    isPrinted
+                                            ? effect.effect()
+                                            : "(a change of " + bytes + " bytes)",
+                                    reason);
             words.append('\n')
                     .append(INDENT)
                     .append(update.first().plus(effect.offset()))
@@ -97,6 +151,13 @@ final class SkippedChangesFile implements Closeable {
                     .append(line.replace("\n", "\\n"));
         });
         write(words.append(END).toString());
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> long bytes(Effect<S, O, E> effect) {
+        var counter = new CausalWriter();
+        counter.drainInto(_ -> {});
+        effect.key().type().writeEffect(effect.effect(), counter);
+        return counter.total();
     }
 
     /// The old log begins only after updates that no other replica had.

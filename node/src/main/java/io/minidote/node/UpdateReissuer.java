@@ -10,6 +10,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.Parts;
 import io.minidote.membership.Upgrade;
+import io.minidote.memory.MemoryGuard;
 import io.minidote.node.report.ReissueProgress;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -46,16 +47,25 @@ import java.util.concurrent.LinkedBlockingQueue;
 final class UpdateReissuer implements Runnable {
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration WARN_EVERY = Duration.ofMinutes(1);
 
     private final NodeStorage storage;
     private final RunningReplica replica;
+    private final MemoryGuard memory;
     private final BlockingQueue<ReplicaId> waiting = new LinkedBlockingQueue<>();
 
     private volatile List<ReissueProgress> progress = List.of();
 
+    /// The length of the current frame.
+    private long frameBytes;
+
+    private long nextWarning = System.nanoTime();
+
     /// Begins with the archived data, unless the newest archive is marked as finished: then all
     /// are.
-    UpdateReissuer(NodeStorage storage, RunningReplica replica) throws IOException {
+    UpdateReissuer(NodeStorage storage, RunningReplica replica, MemoryGuard memory)
+            throws IOException {
+        this.memory = memory;
         this.storage = storage;
         this.replica = replica;
         var aside = storage.setAside();
@@ -239,6 +249,7 @@ final class UpdateReissuer implements Runnable {
         }
 
         void next(Frame frame) {
+            frameBytes = frame.bytes().length();
             var whole = collector.next(decode(frame));
             if (frame.first().counter() > cut
                     && whole.payload() instanceof Transaction.Assembled(var parts)
@@ -331,6 +342,15 @@ final class UpdateReissuer implements Runnable {
             if (!storage.replica().equals(by)) {
                 throw new StartedOver(by);
             }
+            if (frameBytes >= MemoryGuard.LARGE
+                    && !memory.announce(frameBytes, System.nanoTime())) {
+                awaitMemory(update);
+                continue;
+            }
+            if (memory.isPaused()) {
+                Thread.sleep(LOOK_AGAIN);
+                continue;
+            }
             var answer = new CompletableFuture<Response>();
             replica.ask(
                     answer::complete,
@@ -343,6 +363,7 @@ final class UpdateReissuer implements Runnable {
                     case Response.NotReissued refused -> {
                         return refused;
                     }
+                    case Response.OutOfMemory _ -> awaitMemory(update);
                     case Response.Stopped _ -> throw new InterruptedException();
                     default -> Thread.sleep(LOOK_AGAIN); // not now: it is loading, busy or full
                 }
@@ -350,5 +371,15 @@ final class UpdateReissuer implements Runnable {
                 throw new IllegalStateException(impossible);
             }
         }
+    }
+
+    private void awaitMemory(Tagged<Transaction> update) throws InterruptedException {
+        if (System.nanoTime() - nextWarning >= 0) {
+            nextWarning = System.nanoTime() + WARN_EVERY.toNanos();
+            LOG.warn(
+                    "the updates that only {} had wait for memory; remove data, or raise memory.max or memory.total",
+                    update.first().replica());
+        }
+        Thread.sleep(LOOK_AGAIN);
     }
 }

@@ -2,7 +2,9 @@ package io.minidote.runtime;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
+import io.minidote.budget.Claim;
 import io.minidote.clock.VectorClock;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Response;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
@@ -91,18 +93,39 @@ public final class EarlierViews {
 
     private Response make(Incarnation incarnation, PointInTime then, Scope scope)
             throws IOException {
+        var room = new ViewRoom();
         return switch (TimeTravel.to(
-                then, scope, incarnation.log(), incarnation.snapshots(), maxWeight)) {
+                then, scope, incarnation.log(), incarnation.snapshots(), room::fits)) {
             case TimeTravel.Found.Seen(var view) -> new Response.Covered(view);
             case TimeTravel.Found.TooEarly(var oldest, var since) ->
                     new Response.TooEarly(abridged(oldest), since);
             case TimeTravel.Found.Never(var why) -> new Response.Refused(why);
+            case TimeTravel.Found.TooLarge() when room.isMissing ->
+                    new Response.Busy(
+                            "limit.earlier-view",
+                            "the earlier data has no room beside the present data: ask for fewer keys, or raise memory.total");
             case TimeTravel.Found.TooLarge() ->
                     new Response.Busy(
                             "limit.earlier-view",
                             "what there was then takes more than %s of memory: ask for fewer keys, or raise the limit"
                                     .formatted(maxWeightText));
         };
+    }
+
+    /// Checks a growing view against its limit, and against the free memory at each step.
+    private final class ViewRoom {
+        private static final long STEP = 4 << 20;
+
+        private long granted = STEP;
+        boolean isMissing;
+
+        boolean fits(long weight) {
+            if (weight > granted && weight <= maxWeight) {
+                granted = weight + STEP;
+                isMissing = !ProcessMemory.BUDGET.fits(Claim.REQUEST, 2 * STEP);
+            }
+            return weight <= maxWeight && !isMissing;
+        }
     }
 
     private VectorClock abridged(VectorClock clock) {

@@ -3,6 +3,7 @@ package io.minidote.runtime;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.link.Link;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.SavedState;
@@ -131,6 +132,7 @@ final class Lifecycle {
     private void endWork(String progress, Response answer) throws IOException {
         gateway.shut(progress);
         answerAll(answer);
+        incarnation.replica().endTransactions(progress);
         over = incarnation.number();
         archive.giveUp();
         transfers.close();
@@ -142,7 +144,25 @@ final class Lifecycle {
         begin(Incarnation.recover(incarnation.number() + 1, storage, options, LOG::info));
     }
 
-    /// The same if the content of the newest snapshot is in memory.
+    /// Recovers after [#endIncarnation], and first frees the data if it may not fit twice. No
+    /// caller may hold a view or an action of that incarnation.
+    void reload() throws IOException {
+        incarnation = incarnation.withoutData(storage, options);
+        // Long values take up to twice their weight.
+        if (ProcessMemory.fitsBeside(2 * gateway.view().objects().weight())) {
+            recover();
+            return;
+        }
+        options.memory().reportMerge(true);
+        try {
+            new DataRelease(this, gateway.view()).run("reading the data directory");
+            recover();
+        } finally {
+            options.memory().reportMerge(false);
+        }
+    }
+
+    /// Begins the next incarnation with the content of the newest snapshot, which is in memory.
     void continueWith(SavedState newest) throws IOException {
         begin(
                 Incarnation.from(

@@ -8,31 +8,21 @@ import io.minidote.execution.MergeRefused;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.replica.Input.FetchFailed.Cause;
 import io.minidote.replica.MergePlan;
 import io.minidote.state.SavedState;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.DiskFull;
 import io.minidote.storage.MergeFiles;
 import io.minidote.store.Layout;
-import io.minidote.store.Tables;
 import java.io.IOException;
-import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out [Action.MergeInPlace] between two incarnations: drops the data, merges the files,
 /// and begins the next incarnation with the result. If the merge fails, it begins with the node's
 /// own data.
 final class MergeRestart {
-
-    /// The longest wait for readers that still hold the dropped data.
-    private static final Duration READERS = Duration.ofSeconds(15);
-
-    /// The time for reads that were admitted before the pause to take their view.
-    private static final Duration LAST_READS = Duration.ofMillis(100);
-
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
 
     private final Lifecycle node;
     private final MergePlan plan;
@@ -41,15 +31,14 @@ final class MergeRestart {
     private final String progress;
     private @Nullable SavedState own;
 
-    /// Every version of the data refers to this object.
-    private final WeakReference<Tables> data;
+    private final DataRelease release;
 
     MergeRestart(Lifecycle node, Action.MergeInPlace action) {
         this.node = node;
         own = action.own();
         plan = action.plan();
         layout = action.own().view().objects().layout();
-        data = new WeakReference<>(action.own().view().objects().tables());
+        release = new DataRelease(node, action.own().view());
         progress = "merging the state of %s in place".formatted(plan.donor().name());
     }
 
@@ -62,21 +51,21 @@ final class MergeRestart {
         node.endForMerge(progress);
         try {
             String why;
-            var lacksMemory = false;
+            Cause cause;
             try {
                 return merge();
             } catch (MergeRefused refused) {
                 why = refused.why();
-                lacksMemory = refused.kind() != MergeRefused.Kind.INPUT;
+                cause = refused.kind() == MergeRefused.Kind.INPUT ? Cause.DAMAGE : Cause.MEMORY;
             } catch (NotMerged failed) {
                 why = String.valueOf(failed.getMessage());
+                cause = failed.reason;
             }
             budget.collect();
             node.gateway.shut("reading the data directory");
             node.incarnation().log().close();
             node.recover();
-            return new Input.NotMerged(
-                    plan, why, lacksMemory, Duration.between(began, node.clock.now()));
+            return new Input.NotMerged(plan, why, cause, Duration.between(began, node.clock.now()));
         } finally {
             node.options.memory().reportMerge(false);
         }
@@ -86,8 +75,11 @@ final class MergeRestart {
     private static final class NotMerged extends Exception {
         private static final long serialVersionUID = 1;
 
-        NotMerged(String why) {
+        private final Cause reason;
+
+        NotMerged(Cause reason, String why) {
             super(why);
+            this.reason = reason;
         }
     }
 
@@ -99,15 +91,18 @@ final class MergeRestart {
             try {
                 saveOwn();
             } finally {
-                dropData();
+                own = null;
+                release.run(progress);
             }
             result = files.merge(plan, layout, ProcessMemory::fitsAlone);
         } catch (DiskFull | CorruptFile failed) {
-            throw new NotMerged(String.valueOf(failed.getMessage()));
+            throw new NotMerged(
+                    failed instanceof DiskFull ? Cause.DISK_FULL : Cause.DAMAGE,
+                    String.valueOf(failed.getMessage()));
         }
         node.gateway.shut(progress + ": writing a snapshot");
         if (!node.archive.adopt(ended, result.state(), node.writer.appendedBytes())) {
-            throw new NotMerged("the disk has no room for the merged data");
+            throw new NotMerged(Cause.DISK_FULL, MergeRoom.MISSING);
         }
         node.archive.giveUp(); // waits until the earlier snapshots are deleted
         ended.log().close();
@@ -123,21 +118,6 @@ final class MergeRestart {
         node.incarnation().log().sync();
         if (own != null && !plan.needsOnlyTheirs()) {
             node.archive.write(node.incarnation(), own);
-        }
-    }
-
-    private void dropData() {
-        own = null;
-        LockSupport.parkNanos(LAST_READS.toNanos());
-        node.gateway.dropData(progress);
-        var until = node.clock.now().plus(READERS);
-        budget.collect();
-        while (!data.refersTo(null) && node.clock.now().isBefore(until)) {
-            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
-            budget.collect();
-        }
-        if (!data.refersTo(null)) {
-            LOG.warn("a reader still holds the earlier data, so the merge has less memory");
         }
     }
 

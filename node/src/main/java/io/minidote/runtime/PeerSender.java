@@ -6,8 +6,6 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.codec.PeerCodec;
 import io.minidote.link.Link;
 import io.minidote.link.Priority;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,35 +16,19 @@ import java.util.Optional;
 /// Only the thread that takes a turn uses it.
 final class PeerSender {
 
-    /// How often a state for which there was no room is requested again.
-    private static final Duration RETRY_STATE = Duration.ofSeconds(30);
-
     private record Encoded(Envelope envelope, Bytes bytes) {}
 
     private final Optional<Link> link;
-    private final SteadyClock clock;
 
     /// By the class of the message; messages with data, which may be large, share one entry.
     private final Map<Class<?>, Encoded> latest = new HashMap<>(); // never iterated
 
-    /// Until then no state is requested: there was no room for the last one.
-    private Instant nextState = Instant.EPOCH;
-
-    PeerSender(Optional<Link> link, SteadyClock clock) {
+    PeerSender(Optional<Link> link) {
         this.link = link;
-        this.clock = clock;
-    }
-
-    /// There was no room for the state of a peer.
-    void postponeStates() {
-        nextState = clock.now().plus(RETRY_STATE);
     }
 
     void send(String peer, Envelope envelope) {
-        var tooEarly =
-                envelope.message() instanceof PeerMessage.AskForState
-                        && clock.now().isBefore(nextState);
-        if (link.isPresent() && !tooEarly) {
+        if (link.isPresent()) {
             link.get().send(peer, encode(envelope), Priority.of(envelope.message()));
         }
     }

@@ -4,6 +4,7 @@ import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.comparison.ComparisonSettings;
 import io.minidote.engine.UpdateFailed;
 import io.minidote.link.LinkStatus;
@@ -61,6 +62,7 @@ final class Turns {
     final StatusReader statusReader;
     final PeerCapacities capacities;
     private final PeerSender sender;
+    private final MergeRoom mergeRoom = new MergeRoom();
     final MemoryReporter memory;
     private final LongTurns longTurns = new LongTurns(LOG::warn);
 
@@ -73,6 +75,10 @@ final class Turns {
     private Optional<String> renewing = Optional.empty();
     private Optional<Action.StartOver> startingOver = Optional.empty();
     private Optional<MergeRestart> merging = Optional.empty();
+
+    /// The first inputs of the next incarnation, once this one has ended. Its data is read after
+    /// the turn, when no caller holds the earlier data.
+    private Optional<List<Input>> reloading = Optional.empty();
 
     /// The latest pause of [#pacing] that the replica has been told.
     private long toldPause;
@@ -100,7 +106,7 @@ final class Turns {
         statusReader = new StatusReader(node.clock, node.gateway, this::inspected);
         memory = new MemoryReporter(node);
         capacities = new PeerCapacities(node.link);
-        sender = new PeerSender(node.link, node.clock);
+        sender = new PeerSender(node.link);
     }
 
     /// For any thread.
@@ -146,6 +152,7 @@ final class Turns {
             perform(step(inputs));
         } catch (UpdateFailed failed) {
             contain(failed);
+            reloadIfEnded();
             return;
         }
         if (node.options.founds()) {
@@ -163,7 +170,8 @@ final class Turns {
                 node.incarnation().replica().hasDeliverable()
                         ? FEW_MESSAGE_BYTES
                         : MOST_MESSAGE_BYTES;
-        turn(room, node.mailbox.take(MOST_INPUTS, Math.min(room / 4, bytes)));
+        takeOrContain(room, node.mailbox.take(MOST_INPUTS, Math.min(room / 4, bytes)));
+        reloadIfEnded();
         if (merging.isPresent()) { // only here no caller holds any of the data
             statusReader.membersChanged(node.incarnation().replica().status());
             beginRecovered(List.of(merging.get().run()));
@@ -171,6 +179,11 @@ final class Turns {
     }
 
     void turn(long room, List<Mailbox.Mail> mails) throws IOException {
+        takeOrContain(room, mails);
+        reloadIfEnded();
+    }
+
+    private void takeOrContain(long room, List<Mailbox.Mail> mails) throws IOException {
         try {
             take(room, mails);
         } catch (UpdateFailed failed) {
@@ -247,6 +260,9 @@ final class Turns {
         memory.afterTurn(finished);
         pacing.count(began, finished, limit.handled);
         longTurns.count(began, stepped, finished, actions);
+        if (reloading.isPresent()) {
+            return;
+        }
         if (renewing.isPresent()) {
             renew();
         } else if (startingOver.isPresent()) {
@@ -361,7 +377,7 @@ final class Turns {
                     frames.clear();
                     if (!node.archive.adopt(
                             node.incarnation(), saved, node.writer.appendedBytes())) {
-                        startAgain();
+                        startAgain(saved.view().clock());
                         return;
                     }
                     adopted = true;
@@ -402,15 +418,7 @@ final class Turns {
             case Action.Fetch(var fetch) -> node.reader.fetch(node.incarnation(), fetch);
             case Action.Hash(var job) ->
                     node.reader.hash(node.incarnation(), node.storage.replica(), job);
-            case Action.OpenState open -> {
-                node.incarnation()
-                        .replica()
-                        .status()
-                        .states()
-                        .fetching()
-                        .ifPresent(it -> node.writer.expectState(it.total()));
-                node.transfers.perform(open);
-            }
+            case Action.OpenState open -> open(open);
             case Action.OfTransfer work -> node.transfers.perform(work);
             case Action.KeepState() -> node.archive.keep(node.transfers.keep());
             case Action.KeepLog log -> node.archive.keep(log);
@@ -435,6 +443,26 @@ final class Turns {
                     throw new IllegalStateException(adopt + " must not overtake what is appended");
             case Action.StartOver startOver -> startingOver = Optional.of(startOver);
         }
+    }
+
+    private void open(Action.OpenState open) throws IOException {
+        var status = node.incarnation().replica().status();
+        long bytes = status.states().fetching().map(Status.Transfer::total).orElse(0L);
+        var room = diskRoom();
+        if (mergeRoom.admits(
+                new MergeRoom.Attempt(
+                        open.donor(), node.clock.now(), room, status.memory().used(), bytes))) {
+            node.writer.expectState(bytes);
+        } else {
+            node.tell(
+                    new Input.FetchFailed(
+                            open.attempt(), Input.FetchFailed.Cause.DISK_FULL, MergeRoom.MISSING));
+        }
+        node.transfers.perform(open);
+    }
+
+    private long diskRoom() {
+        return node.archive.largestSnapshot(node.incarnation().log()).orElse(Long.MAX_VALUE);
     }
 
     private void tell(long watch, WatchEvent event) {
@@ -484,7 +512,7 @@ final class Turns {
         var progress = "starting again as a new replica";
         node.endIncarnation(progress, new Response.Loading(progress));
         node.storage.renew(Incarnation.nonZero());
-        beginIncarnation();
+        reloading = Optional.of(List.of());
     }
 
     /// Sets the data aside and goes on as a new replica that has nothing yet.
@@ -499,17 +527,22 @@ final class Turns {
             Divergence.write(node.storage.notesOn(ended), ending.common().getAsLong());
         }
         onSetAside.run();
-        beginIncarnation();
+        reloading = Optional.of(List.of());
     }
 
     /// Continues from what is on disk: a merged state for which there was no room has not happened.
     /// Callers of updates that came with it got no answer, and the updates may have happened.
-    private void startAgain() throws IOException {
+    private void startAgain(VectorClock merged) throws IOException {
         var why = "starting again: the disk has no room for the state of another node";
         LOG.warn(why);
-        sender.postponeStates();
         node.endIncarnation(why, new Response.Stopped(why));
-        beginIncarnation();
+        var attempt = mergeRoom.latest();
+        var took = Duration.between(attempt.began(), node.clock.now());
+        reloading =
+                Optional.of(
+                        List.of(
+                                new Input.NotAdopted(
+                                        attempt.donor(), merged, MergeRoom.MISSING, took)));
     }
 
     /// Continues from what is on disk, and holds the origin of an update that has thrown.
@@ -518,19 +551,29 @@ final class Turns {
         LOG.error(why, failed);
         holds.put(failed.held().update().replica(), new Input.Hold(failed.held()));
         node.endIncarnation(why, node.answerAtRestart(why));
-        beginIncarnation();
+        reloading = Optional.of(List.of());
     }
 
-    private void beginIncarnation() throws IOException {
-        node.recover();
-        beginRecovered(List.of());
+    private void reloadIfEnded() throws IOException {
+        if (reloading.isPresent()) {
+            node.reload();
+            beginRecovered(reloading.get());
+        }
     }
 
     private void beginRecovered(List<Input> more) throws IOException {
         renewing = Optional.empty();
         startingOver = Optional.empty();
         merging = Optional.empty();
+        reloading = Optional.empty();
         begin(more);
+        for (var result : more) {
+            if (result instanceof Input.NotAdopted
+                    || result instanceof Input.NotMerged failed
+                            && failed.cause() == Input.FetchFailed.Cause.DISK_FULL) {
+                mergeRoom.fail(diskRoom());
+            }
+        }
         node.link.ifPresent(here ->
                 here.status()
                         .peers()

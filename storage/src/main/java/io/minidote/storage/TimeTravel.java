@@ -15,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /// Makes views of earlier moments from the newest snapshot before the moment and the log after
 /// that, while both are written and pruned.
@@ -46,29 +47,38 @@ public final class TimeTravel {
     private final Snapshots snapshots;
     private final PointInTime then;
     private final Scope scope;
-    private final long maxWeight;
+    private final LongPredicate fits;
 
     private Optional<Found> found = Optional.empty();
+    private boolean isTooLarge;
 
     private TimeTravel(
-            OperationLog log, Snapshots snapshots, PointInTime then, Scope scope, long maxWeight) {
+            OperationLog log,
+            Snapshots snapshots,
+            PointInTime then,
+            Scope scope,
+            LongPredicate fits) {
         this.log = log;
         this.snapshots = snapshots;
         this.then = then;
         this.scope = scope;
-        this.maxWeight = maxWeight;
+        this.fits = fits;
     }
 
     /// Searches for a moment. Blocks for as long as a start would take.
     ///
     /// @param then a moment whose events are all persisted here
-    /// @param maxWeight maximum memory of the view
+    /// @param fits whether the view may have this weight
     public static Found to(
-            PointInTime then, Scope scope, OperationLog log, Snapshots snapshots, long maxWeight)
+            PointInTime then,
+            Scope scope,
+            OperationLog log,
+            Snapshots snapshots,
+            LongPredicate fits)
             throws IOException {
         for (var tries = 1; ; tries++) {
             try {
-                var travel = new TimeTravel(log, snapshots, then, scope, maxWeight);
+                var travel = new TimeTravel(log, snapshots, then, scope, fits);
                 if (travel.begin()) {
                     return travel.found.orElseThrow();
                 }
@@ -121,7 +131,7 @@ public final class TimeTravel {
         var reader = new SavedCodec.Reader(scope);
         try (var chunks = stored.chunks(Progress.SILENT)) {
             while (chunks.into(reader)) {
-                if (reader.weight() > maxWeight) {
+                if (!fits.test(reader.weight())) {
                     return end(new Found.TooLarge());
                 }
             }
@@ -137,7 +147,7 @@ public final class TimeTravel {
         if (retracing.refusal().isPresent()) {
             return end(new Found.Never(retracing.refusal().get()));
         }
-        if (retracing.weight() > maxWeight) {
+        if (isTooLarge) {
             return end(new Found.TooLarge());
         }
         var lacking = retracing.lacking();
@@ -151,6 +161,7 @@ public final class TimeTravel {
             throw new UncheckedIOException(
                     new CorruptFile(log.path(), 0, frame.first() + " " + malformed));
         }
-        return !retracing.isDone() && retracing.weight() <= maxWeight;
+        isTooLarge = !fits.test(retracing.weight());
+        return !retracing.isDone() && !isTooLarge;
     }
 }

@@ -166,12 +166,12 @@ final class MemoryWatch {
         var hasBackups = node.door().hasBackups();
         node.guard().reportProcess(use, hasBackups, System.nanoTime());
         if (node.guard().isMerging()) {
-            node.door().endFollowers("a merge in place needs its memory");
+            node.door().endFollowers("a merge in place or a reload needs its memory");
         }
         if (hasBackups
                 && node.guard().isMerging()
                 && node.door().endIdleBackups(Duration.ZERO) > 0) {
-            LOG.warn("ended a backup: a merge in place needs its memory");
+            LOG.warn("ended a backup: a merge in place or a reload needs its memory");
         }
         if (hasBackups && node.guard().isPaused() && node.door().endIdleBackups(IDLE_BACKUP) > 0) {
             LOG.warn(

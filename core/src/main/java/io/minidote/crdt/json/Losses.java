@@ -10,6 +10,8 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.json.JsonNumbers;
 import io.minidote.json.JsonPlace;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,6 +46,9 @@ public final class Losses {
     private @Nullable JsonNode earlierRoot;
     private long unlisted;
 
+    /// Several effects may lead to the same run.
+    private final Set<HiddenRun> counted = Collections.newSetFromMap(new IdentityHashMap<>(0));
+
     /// Accepts the dots that count although the earlier state did not show them.
     private Predicate<Dot> isNew = _ -> false;
 
@@ -76,7 +81,7 @@ public final class Losses {
                 .toList();
     }
 
-    /// The number of losses that the latest search has omitted.
+    /// The number of losses that all searches have omitted.
     public long unlisted() {
         return unlisted;
     }
@@ -93,7 +98,6 @@ public final class Losses {
         isNew = stamp.dot()::equals;
         cause = stamp;
         found.clear();
-        unlisted = 0;
         List<PathStep> listed = null;
         for (var change : effect.changes()) {
             var path = change.path();
@@ -173,7 +177,7 @@ public final class Losses {
     /// Counts the elements of a run without listing them.
     private void count(Visit visit, HiddenRun run) {
         var array = earlier(visit).node;
-        if (array != null && array.value().isArray()) {
+        if (array != null && array.value().isArray() && counted.add(run)) {
             unlisted +=
                     run.run().slice().nodes(Content.TOP).stream()
                             .filter(each -> isMeant.test(each.value().dot()))

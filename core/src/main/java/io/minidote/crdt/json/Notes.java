@@ -92,66 +92,17 @@ record Notes(List<ReplicaId> replicas, Bytes bytes) implements Weighed {
     private static void encodeLeaves(
             List<Siblings> leaves, int count, Counters counters, CausalWriter out) {
         out.writeVarint(count);
-        var _ =
-                visit(
-                        leaves,
-                        (note, last, below, inner) -> {
-                            encodeHead(
-                                    note,
-                                    last,
-                                    inner > 0 || !note.inner().isEmpty(),
-                                    counters,
-                                    out);
-                            if (inner > 0) {
-                                encodeLeaves(below, inner, counters, out);
-                            } else if (!note.inner().isEmpty()) {
-                                encode(note.inner(), counters, out);
-                            }
-                        });
-    }
-
-    private interface Visitor {
-        /// @param note without its inner notes if the child is a leaf itself
-        /// @param below the children of such a child
-        /// @param inner the number of their notes
-        void visit(Note note, @Nullable Note last, List<Siblings> below, int inner);
-    }
-
-    /// Passes the notes of [Children#notes], but decodes one run at a time.
-    ///
-    /// @return their number
-    private static int visit(List<Siblings> leaves, Visitor visitor) {
         Note last = null;
-        var count = 0;
-        var index = 0;
-        for (var leaf : leaves) {
-            var below =
-                    leaf instanceof JsonNode node ? node.children.leaves() : List.<Siblings>of();
-            var inner = count(below);
-            var own =
-                    leaf instanceof TextRun run
-                            ? run.slice().notes()
-                            : List.of(((JsonNode) leaf).note(List.of()));
-            var first = Note.of(own, 0).at(index);
-            var notes = new ArrayList<Note>();
-            if (inner > 0 || first.hasFacts() || !first.follows(last)) {
-                notes.add(first);
+        for (var each = new NoteCursor(leaves); each.next(); last = each.note()) {
+            var inner = each.note().inner();
+            encodeHead(
+                    each.note(), last, !each.below().isEmpty() || !inner.isEmpty(), counters, out);
+            if (!each.below().isEmpty()) {
+                encodeLeaves(each.below(), NoteCursor.count(each.below()), counters, out);
+            } else if (!inner.isEmpty()) {
+                encode(inner, counters, out);
             }
-            for (var note : own.subList(Note.before(own, 1), own.size())) {
-                notes.add(note.at(index + note.index()));
-            }
-            for (var note : notes) {
-                visitor.visit(note, last, below, inner);
-                last = note;
-            }
-            count += notes.size();
-            index += leaf.count();
         }
-        return count;
-    }
-
-    private static int count(List<Siblings> leaves) {
-        return visit(leaves, (_, _, _, _) -> {});
     }
 
     private static void encodeHead(
@@ -298,7 +249,7 @@ record Notes(List<ReplicaId> replicas, Bytes bytes) implements Weighed {
     /// Writes the notes of packable children. Decoded together, they would take thirty times their
     /// bytes.
     static void write(List<Siblings> leaves, CausalWriter out) {
-        var count = count(leaves);
+        var count = NoteCursor.count(leaves);
         if (count == 0) {
             NONE.write(out);
             return;

@@ -184,12 +184,22 @@ public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
         out.writeVarint(words.size());
         for (var word : words) {
             out.writeVarint(word.length());
-            if (word.length() < UNBUFFERED) {
-                out.writeRaw(word);
-            } else {
-                out.refer(word);
-            }
+            writeWord(word, out);
         }
+    }
+
+    /// Writes bytes without their length. Long ones are not copied.
+    public static void writeWord(Bytes word, ByteWriter out) {
+        if (word.length() < UNBUFFERED) {
+            out.writeRaw(word);
+        } else {
+            out.refer(word);
+        }
+    }
+
+    /// The bytes that [#write] copies.
+    public long copiedBytes() {
+        return words.stream().mapToLong(Bytes::length).filter(length -> length < UNBUFFERED).sum();
     }
 
     public static Piece read(ByteReader in) {

@@ -585,6 +585,10 @@ public final class ReplicaContext {
         antiEntropy().saveMemory(isOn);
     }
 
+    public boolean isShortOfMemory() {
+        return savesMemory;
+    }
+
     /// `limit.waiting`. While the process is short of memory, it is at most the bytes that one peer
     /// has in flight.
     public long waitingLimit() {

@@ -18,6 +18,7 @@ import io.minidote.execution.MergeRefused;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.replica.Input.FetchFailed.Cause;
 import io.minidote.replica.MergePlan;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
@@ -354,7 +355,10 @@ final class NodeDisk {
         } catch (MergeRefused refused) {
             trace("does not merge", refused.why(), 0);
             return new Input.NotMerged(
-                    plan, refused.why(), refused.kind() != MergeRefused.Kind.INPUT, Duration.ZERO);
+                    plan,
+                    refused.why(),
+                    refused.kind() == MergeRefused.Kind.INPUT ? Cause.DAMAGE : Cause.MEMORY,
+                    Duration.ZERO);
         }
         adopt(result.state());
         run.tally.add(result.isReplayed() ? Count.MERGED_BY_REPLAY : Count.MERGED_BY_KEYS);

@@ -63,7 +63,7 @@ final class Revisits {
     }
 
     private TimeTravel.Found revisit(View view, PointInTime then) throws IOException {
-        var found = TimeTravel.to(then, Scope.ALL, log, snapshots, Long.MAX_VALUE);
+        var found = TimeTravel.to(then, Scope.ALL, log, snapshots, _ -> true);
         run.tell(new Event.Revisited(self, view, then, found));
         return found;
     }

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.move;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.crdt.pieces.Piece;
 import io.minidote.state.Location;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,7 +59,7 @@ record Cargo(Kind kind, Location at, long number, List<Bytes> words) {
         if (kind == Kind.PORTION) {
             out.writeVarint(1);
             out.writeVarint(words.stream().mapToLong(Bytes::length).sum());
-            words.forEach(out::writeRaw);
+            words.forEach(part -> Piece.writeWord(part, out));
         } else {
             out.writeVarint(words.size());
             words.forEach(out::writeBytes);

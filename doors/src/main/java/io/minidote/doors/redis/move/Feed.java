@@ -4,6 +4,7 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.clock.VectorClock;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.export.KeyChanges;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.ReplicaAccess;
@@ -282,6 +283,9 @@ final class Feed implements AutoCloseable {
                 break;
             }
             postponed = null;
+            if (next.kind() != Cargo.Kind.PORTION) {
+                FreeHeap.require(next.bytes());
+            }
             if (next.kind() == Cargo.Kind.CLEAR || next.kind() == Cargo.Kind.ANSWER) {
                 loads.forEach(next::write);
                 bytes += next.bytes() * loads.size();

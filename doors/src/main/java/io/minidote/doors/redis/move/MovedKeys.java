@@ -92,6 +92,7 @@ final class MovedKeys {
 
     private static Iterator<Cargo> cargo(Location at, long due, Portion portion) {
         var pieces = portion.pieces();
+        FreeHeap.require(2 * pieces.stream().mapToLong(Piece::copiedBytes).sum());
         var first =
                 pieces.stream().map(each -> each.isConcurrent() ? each.singles().getFirst() : each);
         var data = new Portion(portion.continues(), first.toList()).writeParts();

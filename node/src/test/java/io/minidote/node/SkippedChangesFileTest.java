@@ -1,0 +1,37 @@
+package io.minidote.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class SkippedChangesFileTest {
+
+    @Test
+    void aLaterStartKnowsOnlyTheCompleteEntries() throws IOException {
+        var replica = new ReplicaId("a", 1);
+        var text =
+                "title:\n    %1$s:7 %2$s\n    %1$s:70000 short\n\ntitle:\n    %1$s:9 half\n"
+                        .formatted(replica, "ä\r".repeat(100_000));
+        var disk = new FaultyStorage("a").log();
+        disk.create("done-again.txt.new", 0).write(0, StandardCharsets.UTF_8.encode(text));
+
+        try (var file = new SkippedChangesFile(disk)) {
+            assertThat(
+                            LongStream.range(1, 140_000)
+                                    .filter(counter -> file.have(new Dot(replica, counter))))
+                    .containsExactly(7L, 70_000L);
+            file.finish("the end of all the work");
+        }
+
+        var bytes = ByteBuffer.allocate(400_000);
+        disk.open(SkippedChangesFile.FILE).read(0, bytes);
+        assertThat(StandardCharsets.UTF_8.decode(bytes.flip()).toString())
+                .contains(" short\n\nthe end");
+    }
+}

@@ -1,0 +1,34 @@
+package io.minidote.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.clock.ReplicaId;
+import java.time.Instant;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class MergeRoomTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "60, 1000, 1000, 1000, false",
+        "60, 1005, 995, 2000, false",
+        "60, 1100, 1000, 1000, true",
+        "60, 1000, 900, 1000, true",
+        "60, 1000, 1000, 900, true",
+        "901, 1000, 1000, 1000, true"
+    })
+    void aFailedMergeIsRepeatedOnlyWithABetterChance(
+            int seconds, long room, long weight, long theirBytes, boolean isAdmitted) {
+        var donor = new ReplicaId("a", 1);
+        var merges = new MergeRoom();
+        assertThat(merges.admits(new MergeRoom.Attempt(donor, Instant.EPOCH, 5000, 1000, 1000)))
+                .isTrue();
+        merges.fail(1000);
+
+        var next =
+                new MergeRoom.Attempt(
+                        donor, Instant.ofEpochSecond(seconds), room, weight, theirBytes);
+        assertThat(merges.admits(next)).isEqualTo(isAdmitted);
+    }
+}
