@@ -155,8 +155,13 @@ public final class FrameCodec {
     }
 
     public static Decoded<Tagged<Transaction>> read(Frame frame, Head before) {
+        return read(frame, before, new CausalReader(frame.bytes()));
+    }
+
+    /// @param bytes at the beginning of the frame's bytes
+    public static Decoded<Tagged<Transaction>> read(Frame frame, Head before, CausalReader bytes) {
         return Decoded.of(
-                new CausalReader(frame.bytes()),
+                bytes,
                 in -> {
                     var origin = frame.first().replica();
                     var after = in.readClockSince(before.after()).with(origin, before.counter());

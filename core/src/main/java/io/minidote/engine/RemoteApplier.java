@@ -5,13 +5,17 @@ import io.minidote.broadcast.CausalBroadcast.Arrival;
 import io.minidote.broadcast.CausalBroadcast.Receipt;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.engine.context.FrameRoom;
 import io.minidote.engine.context.Outbox;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Evictor;
 import io.minidote.execution.Parts;
 import io.minidote.transaction.Transaction;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /// Accepts the updates of other replicas frame by frame. [MergeHandler] accepts whole states.
 final class RemoteApplier {
@@ -38,6 +42,9 @@ final class RemoteApplier {
     private long droppedForMemory;
 
     private boolean memoryFull;
+
+    /// By origin, the latest frame whose elements had no room.
+    private final Map<ReplicaId, Dot> tooLarge = new TreeMap<>();
 
     RemoteApplier(
             ReplicaContext context,
@@ -71,7 +78,13 @@ final class RemoteApplier {
 
     /// Whether updates of peers wait for memory here.
     boolean lacksMemory() {
-        return memoryFull && !evictor.admitsPeers();
+        if (!tooLarge.isEmpty()) {
+            tooLarge.values()
+                    .removeIf(frame ->
+                            context.broadcast.taken().contains(frame)
+                                    || context.membership().retired().containsKey(frame.replica()));
+        }
+        return !tooLarge.isEmpty() || memoryFull && !evictor.admitsPeers();
     }
 
     long malformed() {
@@ -80,7 +93,7 @@ final class RemoteApplier {
 
     void updates(ReplicaId from, PeerMessage.Updates updates) {
         var fresh = false;
-        var arrivals = context.broadcast.read(updates.frames());
+        var arrivals = read(updates.frames());
         var isHeld = false;
         var fetched = 0;
         for (var i = 0; i < arrivals.size(); i++) {
@@ -97,6 +110,26 @@ final class RemoteApplier {
             context.transit.arrivedInVain(from.name());
         }
         reportReceived(from, updates.origin(), updates.end(), fresh);
+    }
+
+    private List<Arrival<Transaction>> read(List<Frame> frames) {
+        try {
+            return context.broadcast.read(frames);
+        } catch (FrameRoom.Missing missing) {
+            dropFor(missing);
+            return frames.stream()
+                    .takeWhile(frame -> !frame.first().equals(missing.frame))
+                    .map(Arrival::<Transaction>unread)
+                    .toList();
+        }
+    }
+
+    /// The frame is requested again. If it still has no room, [MergeHandler] fetches a state.
+    private void dropFor(FrameRoom.Missing missing) {
+        droppedForMemory++;
+        if (!missing.frame.equals(tooLarge.put(missing.frame.replica(), missing.frame))) {
+            context.note("the memory has no room for the elements of the update " + missing.frame);
+        }
     }
 
     /// Loads the keys of the next transactions, and returns the index behind them.
@@ -169,7 +202,13 @@ final class RemoteApplier {
             droppedForMemory++;
             return false;
         }
-        var receipt = context.broadcast.receive(arrival, mayWait(), this::deliver);
+        Receipt receipt;
+        try {
+            receipt = context.broadcast.receive(arrival, mayWait(), this::deliver);
+        } catch (FrameRoom.Missing missing) {
+            dropFor(missing);
+            return false;
+        }
         switch (receipt) {
             case DELIVERED, WAITING -> peerReports.countReceived(bytes);
             case DUPLICATE, REFUSED, GAP, NO_ROOM -> {}

@@ -313,10 +313,14 @@ class LargeJsonTest {
         sites.a.update(whole);
         sites.a.update(new JsonOperation.Trim(JsonPlace.ROOT, 2, 20_000));
         sites.b.update(whole);
+        var before = sites.a.state;
 
         sites.exchange();
 
         assertThat(sites.b.state.weight()).isLessThan(2 * weight);
+        var losses = sites.a.state.lossesSince(before, sites.a.id);
+        assertThat(allocatedByEach(1, _ -> assertThat(losses.everywhere().size()).isOne()))
+                .isLessThan(10 * weight);
         assertThat(sites.b.state.equals(sites.a.state)).isTrue();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
@@ -405,5 +406,29 @@ class InPlaceMergeTest extends TransferScenario {
                                 .filter(Action.MergeInPlace.class::isInstance)
                                 .count())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void anUpdateWhoseElementsHaveNoRoomArrivesAsAState() {
+        cluster.layout = Layout.TABLES.within(_ -> false);
+        b.restart();
+        cluster.settle();
+        cluster.cut("a", "b");
+        var elements = IntStream.range(0, 160_000).mapToObj(i -> Bytes.of(i)).toList();
+        write(a, 0, 1);
+        a.update(
+                new Change<>(
+                        new Key<>(BUCKET, BUCKET, AddWinsSet.TYPE),
+                        new AddWinsSet.Operation.Add(elements)));
+
+        healFor(15);
+
+        assertThat(b.notes)
+                .filteredOn(note -> note.contains("no room for the elements"))
+                .hasSize(1);
+        assertThat(b.replays).hasSize(1);
+        assertBothHave(2);
+        a.restart(); // its own log is never refused
+        assertBothHave(2);
     }
 }

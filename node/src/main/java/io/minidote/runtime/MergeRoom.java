@@ -3,11 +3,13 @@ package io.minidote.runtime;
 import io.minidote.clock.ReplicaId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers a merge for which the disk had no room. Each such merge makes the node read its data
-/// again, so the next one needs a better chance.
+/// Remembers the merges for which the disk had no room. Each makes the node read its data again. So
+/// after two of them, the next one needs a better chance.
 final class MergeRoom {
 
     static final String MISSING = "the disk has no room for the merged data";
@@ -22,40 +24,30 @@ final class MergeRoom {
     record Attempt(ReplicaId donor, Instant began, long room, long weight, long theirBytes) {}
 
     private @Nullable Attempt latest;
-    private @Nullable Attempt failed;
+
+    /// The first failure may have had a passing cause, such as the file of another transfer.
+    private final List<Attempt> failed = new ArrayList<>();
 
     /// Notes an attempt, and tells whether it may succeed.
     boolean admits(Attempt next) {
         latest = next;
-        if (failed != null
-                && (isLess(failed.room, next.room)
-                        || isLess(next.weight, failed.weight)
-                        || isLess(next.theirBytes, failed.theirBytes)
-                        || next.began.isAfter(failed.began.plus(REMEMBERED)))) {
-            failed = null;
-        }
-        return failed == null;
+        failed.removeIf(each -> next.began.isAfter(each.began.plus(REMEMBERED)));
+        return failed.stream().filter(each -> !isBetter(next, each)).count() < 2;
+    }
+
+    private static boolean isBetter(Attempt next, Attempt earlier) {
+        return isLess(earlier.room, next.room)
+                || isLess(next.weight, earlier.weight)
+                || isLess(next.theirBytes, earlier.theirBytes);
     }
 
     private static boolean isLess(long size, long other) {
         return size < other - other / 64;
     }
 
-    Attempt latest() {
-        return Objects.requireNonNull(latest);
-    }
-
-    /// Marks the latest attempt as failed.
-    ///
-    /// @param room as it is now: other files may have filled the disk during the attempt
-    void fail(long room) {
-        var last = latest();
-        failed =
-                new Attempt(
-                        last.donor,
-                        last.began,
-                        Math.min(room, last.room),
-                        last.weight,
-                        last.theirBytes);
+    /// Marks the latest attempt as failed, and returns it.
+    Attempt fail() {
+        failed.add(Objects.requireNonNull(latest));
+        return failed.getLast();
     }
 }

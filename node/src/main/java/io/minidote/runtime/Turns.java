@@ -174,7 +174,12 @@ final class Turns {
         reloadIfEnded();
         if (merging.isPresent()) { // only here no caller holds any of the data
             statusReader.membersChanged(node.incarnation().replica().status());
-            beginRecovered(List.of(merging.get().run()));
+            var result = merging.get().run();
+            if (result instanceof Input.NotMerged failed
+                    && failed.cause() == Input.FetchFailed.Cause.DISK_FULL) {
+                mergeRoom.fail();
+            }
+            beginRecovered(List.of(result));
         }
     }
 
@@ -448,7 +453,7 @@ final class Turns {
     private void open(Action.OpenState open) throws IOException {
         var status = node.incarnation().replica().status();
         long bytes = status.states().fetching().map(Status.Transfer::total).orElse(0L);
-        var room = diskRoom();
+        var room = node.archive.largestSnapshot(node.incarnation().log()).orElse(Long.MAX_VALUE);
         if (mergeRoom.admits(
                 new MergeRoom.Attempt(
                         open.donor(), node.clock.now(), room, status.memory().used(), bytes))) {
@@ -459,10 +464,6 @@ final class Turns {
                             open.attempt(), Input.FetchFailed.Cause.DISK_FULL, MergeRoom.MISSING));
         }
         node.transfers.perform(open);
-    }
-
-    private long diskRoom() {
-        return node.archive.largestSnapshot(node.incarnation().log()).orElse(Long.MAX_VALUE);
     }
 
     private void tell(long watch, WatchEvent event) {
@@ -536,7 +537,7 @@ final class Turns {
         var why = "starting again: the disk has no room for the state of another node";
         LOG.warn(why);
         node.endIncarnation(why, new Response.Stopped(why));
-        var attempt = mergeRoom.latest();
+        var attempt = mergeRoom.fail();
         var took = Duration.between(attempt.began(), node.clock.now());
         reloading =
                 Optional.of(
@@ -567,13 +568,6 @@ final class Turns {
         merging = Optional.empty();
         reloading = Optional.empty();
         begin(more);
-        for (var result : more) {
-            if (result instanceof Input.NotAdopted
-                    || result instanceof Input.NotMerged failed
-                            && failed.cause() == Input.FetchFailed.Cause.DISK_FULL) {
-                mergeRoom.fail(diskRoom());
-            }
-        }
         node.link.ifPresent(here ->
                 here.status()
                         .peers()

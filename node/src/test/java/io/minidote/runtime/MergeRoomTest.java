@@ -18,13 +18,15 @@ class MergeRoomTest {
         "60, 1000, 1000, 900, true",
         "901, 1000, 1000, 1000, true"
     })
-    void aFailedMergeIsRepeatedOnlyWithABetterChance(
+    void aThirdMergeNeedsABetterChance(
             int seconds, long room, long weight, long theirBytes, boolean isAdmitted) {
         var donor = new ReplicaId("a", 1);
         var merges = new MergeRoom();
-        assertThat(merges.admits(new MergeRoom.Attempt(donor, Instant.EPOCH, 5000, 1000, 1000)))
-                .isTrue();
-        merges.fail(1000);
+        for (var i = 0; i < 2; i++) {
+            assertThat(merges.admits(new MergeRoom.Attempt(donor, Instant.EPOCH, 1000, 1000, 1000)))
+                    .isTrue();
+            merges.fail();
+        }
 
         var next =
                 new MergeRoom.Attempt(

@@ -1,6 +1,8 @@
 package io.minidote.crdt.json;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
@@ -46,6 +48,9 @@ public final class Losses {
     private @Nullable JsonNode earlierRoot;
     private long unlisted;
 
+    /// The list of lost writes shows only the beginning of a value.
+    private int longestText = 4 << 10;
+
     /// Several effects may lead to the same run.
     private final Set<HiddenRun> counted = Collections.newSetFromMap(new IdentityHashMap<>(0));
 
@@ -75,6 +80,7 @@ public final class Losses {
         }
         var losses = new Losses(() -> content, content, _ -> true);
         losses.isNew = _ -> true;
+        losses.longestText = Integer.MAX_VALUE;
         return losses.everywhere().stream()
                 .filter(each ->
                         !each.time().equals(HybridTime.ZERO) && !each.by().equals(Beaten.UNKNOWN))
@@ -193,7 +199,7 @@ public final class Losses {
                     && isMeant.test(value.dot())
                     && !listed.contains(value.dot())
                     && isLost(visit, value)) {
-                add(visit, value.dot(), textWith(node, value));
+                add(visit, value.dot(), text(valueWith(node, value)));
                 listed = listed.with(value.dot());
             }
         }
@@ -224,14 +230,41 @@ public final class Losses {
                         .filter(value -> value.dot().equals(dot))
                         .anyMatch(value ->
                                 value == node.shown
-                                        || textWith(node, value)
-                                                        .compareTo(new NodeValue(node).text())
-                                                == 0);
+                                        || areEqual(valueWith(node, value), new NodeValue(node)));
     }
 
-    /// The text that a node would show if it had only this value.
-    private static Bytes textWith(JsonNode node, Assigned value) {
-        return new NodeValue(node.with(true, List.of(value), node.edits, value.dot())).text();
+    /// The value that a node would show if it had only this one.
+    private static NodeValue valueWith(JsonNode node, Assigned value) {
+        // The shown value must first take its parts along, or each would become a hidden node.
+        return new NodeValue(node.under(null).with(true, List.of(value), node.edits, value.dot()));
+    }
+
+    private static boolean areEqual(NodeValue one, NodeValue other) {
+        return fingerprint(one).equals(fingerprint(other));
+    }
+
+    private static Bytes fingerprint(NodeValue value) {
+        var fingerprint = new Fingerprint();
+        var _ = ByteWriter.stream(value.length(), value::writeTo, fingerprint::addRaw);
+        return fingerprint.finishWhole();
+    }
+
+    private Bytes text(NodeValue value) {
+        if (value.length() <= longestText) {
+            return value.text();
+        }
+        var head = new ByteWriter();
+        var _ =
+                ByteWriter.stream(
+                        value.length(),
+                        value::writeTo,
+                        bytes -> {
+                            head.writeRaw(
+                                    bytes,
+                                    Math.min(bytes.remaining(), longestText - head.length()));
+                            bytes.position(bytes.limit());
+                        });
+        return head.toBytes();
     }
 
     private boolean hasEdits(JsonNode node) {

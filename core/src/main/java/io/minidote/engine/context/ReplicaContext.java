@@ -16,6 +16,7 @@ import io.minidote.broadcast.SentBounds;
 import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.Tagged;
 import io.minidote.broadcast.Transit;
+import io.minidote.clock.CausalReader;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridClock;
 import io.minidote.clock.HybridTime;
@@ -148,8 +149,7 @@ public final class ReplicaContext {
         this.self = self;
         this.settings = settings;
         broadcast =
-                new CausalBroadcast<>(
-                        saved.heads(), ReplicaContext::read, settings.limits().waitingBytes());
+                new CausalBroadcast<>(saved.heads(), this::read, settings.limits().waitingBytes());
         broadcast.deliverWaitingWhile(this::mayDeliverWaiting);
         Invariant.check(
                 broadcast.delivered().equals(saved.view().clock()),
@@ -194,9 +194,15 @@ public final class ReplicaContext {
     }
 
     /// Decodes the frame of a peer. A decoder that throws has changed nothing.
-    private static Decoded<Tagged<Transaction>> read(Frame frame, Head before) {
+    private Decoded<Tagged<Transaction>> read(Frame frame, Head before) {
         try {
-            return FrameCodec.read(frame, before);
+            var bytes = new CausalReader(frame.bytes());
+            if (bytes.remaining() > FrameRoom.ALWAYS) {
+                bytes.checkCounts(new FrameRoom(frame.first(), state.layout().fits()));
+            }
+            return FrameCodec.read(frame, before, bytes);
+        } catch (FrameRoom.Missing missing) {
+            throw missing;
         } catch (RuntimeException | StackOverflowError thrown) {
             return new Decoded.Malformed<>(0, "a transaction", thrown.toString());
         }
