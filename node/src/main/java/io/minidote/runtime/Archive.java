@@ -234,7 +234,6 @@ public final class Archive {
                                 LOG.info(
                                         "wrote a snapshot of the first {} frames", saved.appends());
                                 tried = true;
-                                written.set(0);
                                 prune(incarnation, saved.view().stable());
                                 requests.end(null);
                                 if (!incarnation.log().prepareSpare(reserve)) {
@@ -256,7 +255,6 @@ public final class Archive {
                                 failed.accept(incarnation, broken);
                             } finally {
                                 tried = true;
-                                written.set(0);
                                 pace.hurry();
                                 capturing = false;
                             }
@@ -276,11 +274,16 @@ public final class Archive {
     void write(Incarnation incarnation, SavedState saved) throws IOException {
         var began = clock.now();
         var worked = SnapshotPace.workNanos();
-        incarnation
-                .snapshots()
-                .write(saved.appends(), file -> SavedCodec.write(saved, abortable(file)));
-        threshold.wrote(began, clock.now(), Duration.ofNanos(SnapshotPace.workNanos() - worked));
-        wrote(incarnation, saved);
+        try {
+            incarnation
+                    .snapshots()
+                    .write(saved.appends(), file -> SavedCodec.write(saved, abortable(file)));
+            threshold.wrote(
+                    began, clock.now(), Duration.ofNanos(SnapshotPace.workNanos() - worked));
+            wrote(incarnation, saved);
+        } finally {
+            written.set(0);
+        }
     }
 
     private void wrote(Incarnation incarnation, SavedState saved) throws IOException {

@@ -4,6 +4,7 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
+import io.minidote.doors.redis.backup.RestoreCommands;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.ingest.ImportBatch;
@@ -218,7 +219,7 @@ final class Landing {
         var at = cargo.at();
         if (cargo.kind() == Cargo.Kind.PORTION) {
             var due = Bytes.of(cargo.number());
-            return call(batch, at, "minidote.import", due, cargo.words().getFirst());
+            return call(batch, at, "minidote.import", due, RestoreCommands.joined(cargo.words()));
         }
         if (cargo.kind() == Cargo.Kind.BAN) {
             RemovedElements.apply(batch.attempt(), cargo);
