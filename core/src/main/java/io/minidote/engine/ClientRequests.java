@@ -8,6 +8,7 @@ import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.state.Objects;
 import io.minidote.state.View;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -55,7 +56,7 @@ final class ClientRequests {
     private long expiredUpTo;
 
     /// The views of transactions past their timeout. Their clients may read on while there is room.
-    private final List<WeakReference<View>> lapsed = new ArrayList<>();
+    private final List<WeakReference<Objects>> lapsed = new ArrayList<>();
 
     ClientRequests(
             ReplicaContext context, Writer writer, StrongHandler strong, FailoverHandler failover) {
@@ -345,8 +346,8 @@ final class ClientRequests {
             var transaction = each.next();
             if (transaction.since().plus(timeout).isBefore(context.steadyTime)) {
                 each.remove();
-                lapsed.removeIf(view -> view.refersTo(null));
-                lapsed.add(new WeakReference<>(transaction.view()));
+                lapsed.removeIf(data -> data.refersTo(null));
+                lapsed.add(new WeakReference<>(transaction.view().objects()));
             }
         }
         if (!lapsed.isEmpty()
@@ -401,8 +402,8 @@ final class ClientRequests {
 
     private void takeBackLapsed(String why) {
         for (var each : lapsed) {
-            if (each.get() instanceof View view) {
-                view.objects().takeBack(why);
+            if (each.get() instanceof Objects objects) {
+                objects.takeBack(why);
             }
         }
         lapsed.clear();

@@ -110,18 +110,23 @@ final class MergeHandler {
             return;
         }
         var delivered = context.delivered();
+        var refused = remoteApplier.tooLarge();
         var donors =
                 context.antiEntropy().peers().stream()
                         .filter(peer ->
                                 peer.connected()
                                         && !delivered.covers(peer.clock())
+                                        && (refused.isEmpty()
+                                                || refused.stream()
+                                                        .anyMatch(peer.clock()::contains))
                                         && mayFetch(peer.replica()))
                         .sorted(Comparator.comparingLong(peer -> -peer.clock().total()))
                         .toList();
         var before = foreign;
         foreign = delivered.total() - delivered.get(context.self);
         var patience = remoteApplier.lacksMemory() ? STUCK_AFTER : FULL_AND_STUCK_AFTER;
-        if (donors.isEmpty() || foreign != before) {
+        // A refused frame holds back only the updates that follow it.
+        if (donors.isEmpty() || (foreign != before && refused.isEmpty())) {
             noteProgress();
         } else if (context.steadyTime.isAfter(stuckSince.plus(intervals(patience)))) {
             // One request in each interval. After a failure it goes to the next donor.

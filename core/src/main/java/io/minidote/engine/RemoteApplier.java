@@ -13,6 +13,7 @@ import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Evictor;
 import io.minidote.execution.Parts;
 import io.minidote.transaction.Transaction;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -78,13 +79,18 @@ final class RemoteApplier {
 
     /// Whether updates of peers wait for memory here.
     boolean lacksMemory() {
+        return !tooLarge().isEmpty() || memoryFull && !evictor.admitsPeers();
+    }
+
+    /// The missing frames whose elements had no room.
+    Collection<Dot> tooLarge() {
         if (!tooLarge.isEmpty()) {
             tooLarge.values()
                     .removeIf(frame ->
                             context.broadcast.taken().contains(frame)
                                     || context.membership().retired().containsKey(frame.replica()));
         }
-        return !tooLarge.isEmpty() || memoryFull && !evictor.admitsPeers();
+        return tooLarge.values();
     }
 
     long malformed() {

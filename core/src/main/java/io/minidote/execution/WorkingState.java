@@ -18,7 +18,6 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.json.JsonEffect;
-import io.minidote.crdt.pieces.Description;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
@@ -52,9 +51,6 @@ import org.jspecify.annotations.Nullable;
 /// The working state: everything that this replica has applied, persisted or not. Only the thread
 /// that steps the replica uses it; clients read a [View] of it once that is on disk.
 public final class WorkingState implements BaseState {
-
-    /// From this weight on, values are compared in pieces: their copies could fill the heap.
-    private static final long LARGE_VALUE = 1 << 20;
 
     private ObjectsBuilder objects;
     private Stabilizer stabilizer = new Stabilizer();
@@ -172,19 +168,7 @@ public final class WorkingState implements BaseState {
     /// Whether clients see the same value of an object in `view` as here at a time.
     public <S extends Crdt<S, O, E>, O, E> boolean shows(
             Key<S, O, E> key, View view, HybridTime time) {
-        var now = get(key, time);
-        var then = view.read(key);
-        if (now == then || Math.max(now.weight(), then.weight()) < LARGE_VALUE) {
-            return now == then || now.value().equals(then.value());
-        }
-        var pieces = Description.of(key.type(), now);
-        var earlier = Description.of(key.type(), then);
-        while (pieces.hasNext() && earlier.hasNext()) {
-            if (!pieces.next().equals(earlier.next())) {
-                return false;
-            }
-        }
-        return pieces.hasNext() == earlier.hasNext();
+        return SameValue.of(key.type(), get(key, time), view.read(key));
     }
 
     @Override

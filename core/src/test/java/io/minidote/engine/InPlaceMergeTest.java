@@ -414,12 +414,8 @@ class InPlaceMergeTest extends TransferScenario {
         b.restart();
         cluster.settle();
         cluster.cut("a", "b");
-        var elements = IntStream.range(0, 160_000).mapToObj(i -> Bytes.of(i)).toList();
         write(a, 0, 1);
-        a.update(
-                new Change<>(
-                        new Key<>(BUCKET, BUCKET, AddWinsSet.TYPE),
-                        new AddWinsSet.Operation.Add(elements)));
+        a.update(manyMembers(BUCKET));
 
         healFor(15);
 
@@ -430,5 +426,32 @@ class InPlaceMergeTest extends TransferScenario {
         assertBothHave(2);
         a.restart(); // its own log is never refused
         assertBothHave(2);
+    }
+
+    /// An update whose decoding asks for memory.
+    static Change<?, ?, ?> manyMembers(Bytes key) {
+        var elements = IntStream.range(0, 160_000).mapToObj(i -> Bytes.of(i)).toList();
+        return new Change<>(
+                new Key<>(BUCKET, key, AddWinsSet.TYPE), new AddWinsSet.Operation.Add(elements));
+    }
+
+    @Test
+    void updatesOfAThirdMemberDoNotPostponeThatState() {
+        var three = Cluster.running("a", "b", "c");
+        three.layout = Layout.TABLES.within(_ -> false);
+        var both = List.of(three.machine("b"), three.machine("c"));
+        both.forEach(Machine::restart);
+        three.introduce("a", "b", "c");
+        three.settle();
+        three.machine("a").update(manyMembers(BUCKET));
+
+        for (var i = 0; i < 40; i++) {
+            both.forEach(each -> each.update(increment(1)));
+            three.pass(500);
+        }
+
+        assertThat(both)
+                .allMatch(each ->
+                        each.view.read(new Key<>(BUCKET, BUCKET, AddWinsSet.TYPE)).exists());
     }
 }

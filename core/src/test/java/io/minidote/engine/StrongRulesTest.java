@@ -23,6 +23,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
 import io.minidote.state.Location;
 import io.minidote.state.StrongRule;
+import io.minidote.store.Layout;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
@@ -315,5 +316,23 @@ class StrongRulesTest extends StrongScenario {
                         a.view.time(),
                         write);
         assertEquals("NotReissued", ask(a, id -> new Input.Reissue(id, update, List.of())).get());
+    }
+
+    @Test
+    void votersWithoutFreeMemoryApplyACommittedEntry() {
+        cluster.layout = Layout.TABLES.within(_ -> false);
+        var change = InPlaceMergeTest.manyMembers(Bytes.of("s:set"));
+        for (var voter : List.of(a, b, c)) {
+            voter.restart();
+            voter.step(new Input.Evaluate(_ -> Change.all(List.of(change))));
+        }
+        cluster.introduce("a", "b", "c");
+        elect(a, a, b, c);
+        pass(2_000);
+
+        var _ = send(a, "s:set");
+        pass(1_000);
+
+        assertTrue(b.view.read(change.key()).exists());
     }
 }

@@ -47,6 +47,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 final class UpdateReissuer implements Runnable {
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(5);
     private static final Duration WARN_EVERY = Duration.ofMinutes(1);
 
     private final NodeStorage storage;
@@ -380,6 +381,6 @@ final class UpdateReissuer implements Runnable {
                     "the updates that only {} had wait for memory; remove data, or raise memory.max or memory.total",
                     update.first().replica());
         }
-        Thread.sleep(LOOK_AGAIN);
+        Thread.sleep(RETRY_WHEN_FULL);
     }
 }

@@ -197,7 +197,9 @@ public final class ReplicaContext {
     private Decoded<Tagged<Transaction>> read(Frame frame, Head before) {
         try {
             var bytes = new CausalReader(frame.bytes());
-            if (bytes.remaining() > FrameRoom.ALWAYS) {
+            // If all voters refused a committed entry, no member would have a state with it.
+            if (bytes.remaining() > FrameRoom.ALWAYS
+                    && !state.strong().group().equals(Optional.of(frame.first().replica()))) {
                 bytes.checkCounts(new FrameRoom(frame.first(), state.layout().fits()));
             }
             return FrameCodec.read(frame, before, bytes);
