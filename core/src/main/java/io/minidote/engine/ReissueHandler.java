@@ -112,7 +112,7 @@ final class ReissueHandler {
             context.reply(id, new Response.Loading(writer.notYet()));
             return;
         }
-        if (!evictor.admits(builder, builder.growth())) {
+        if (!evictor.admitsReissued(builder)) {
             context.reply(id, evictor.refusal());
             return;
         }

@@ -149,6 +149,13 @@ public final class Evictor {
                 || memory.fits(after) && request.effects().stream().allMatch(Evictor::drains);
     }
 
+    /// A reissued update was acknowledged before, so it may use the reserve like that of a peer.
+    public boolean admitsReissued(TransactionBuilder update) {
+        var growth = update.growth();
+        return admits(update, growth)
+                || (!eviction.isProcessFull() && memory.fits(weight() + growth));
+    }
+
     /// The answer to a request that is not admitted.
     public Response refusal() {
         return isExhausted && lacksLog
