@@ -110,6 +110,13 @@ public final class FreeHeap {
         }
     }
 
+    /// The same for a tree of bytes, which never copies its earlier elements.
+    public static void toGrowTree(int size) {
+        if (size > 0 && size % STRIDE == 0) {
+            toList(STRIDE);
+        }
+    }
+
     /// For work that has allocated `taken` bytes. Its next step may take as much again, but most of
     /// a large amount is garbage.
     public static void toContinue(long taken) {

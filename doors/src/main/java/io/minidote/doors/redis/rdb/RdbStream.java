@@ -131,7 +131,7 @@ final class RdbStream {
         value.add(Kind.GROUP, group, word(last), Bytes.of(read));
 
         for (var left = in.count(); left > 0; left--) {
-            FreeHeap.toGrow(deliveries.size());
+            FreeHeap.toGrowTree(deliveries.size());
             var id = rawId();
             var delivery = new ByteWriter();
             delivery.writeVarint(in.fixed(8));
