@@ -1,10 +1,10 @@
 package io.minidote.crdt;
 
-import io.minidote.codec.Images;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalWriter;
+import io.minidote.codec.Images;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;

@@ -68,8 +68,10 @@ final class SmallNode {
             this.settings = List.of(settings);
         }
 
-/// The optimising compiler takes memory, so the full size must have it.
-String compilerOption() { return this == REDUCED ? " -XX:TieredStopAtLevel=1" : ""; }
+        /// The optimising compiler takes memory, so the full size must have it.
+        String compilerOption() {
+            return this == REDUCED ? " -XX:TieredStopAtLevel=1" : "";
+        }
     }
 
     final NodePlace place;
@@ -82,7 +84,7 @@ String compilerOption() { return this == REDUCED ? " -XX:TieredStopAtLevel=1" : 
         settings.add("--memory-total=" + size.mebibytes + "MiB");
         settings.add("--test-faults=true");
         settings.addAll(size.settings);
-options = "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=" + size.mebibytes + "m" + size.compilerOption();
+        options = "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=" + size.mebibytes + "m" + size.compilerOption();
         var ports = FreePorts.find(2);
         place = LocalCluster.place(folder, name, ports.get(0), ports.get(1));
     }
