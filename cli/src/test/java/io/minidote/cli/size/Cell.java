@@ -36,7 +36,11 @@ record Cell(Operation operation, Victim victim) {
         COMPARISON,
         RETURN,
         MERGE,
-        DELETION
+        DELETION;
+
+        boolean hasTarget() {
+            return this != START && this != SNAPSHOT;
+        }
     }
 
     /// The node that is killed in the middle. It starts again, and the operation must still
@@ -44,7 +48,18 @@ record Cell(Operation operation, Victim victim) {
     enum Victim {
         NONE,
         SOURCE,
-        TARGET
+        TARGET,
+        /// First the source, then the target.
+        BOTH;
+
+        boolean includes(Victim side) {
+            return this == side || this == BOTH;
+        }
+    }
+
+    private interface Progress {
+        /// @param bytes the data that a copy must have delivered
+        boolean isUnderWay(long bytes) throws Exception;
     }
 
     /// A copy is under way when this part of it has arrived.
@@ -54,11 +69,14 @@ record Cell(Operation operation, Victim victim) {
     private static final Duration MOMENT = Duration.ofMillis(100);
 
     static List<Cell> of(Operation operation) {
-        return Stream.of(Victim.values())
-                .filter(victim ->
-                        victim != Victim.TARGET || operation.compareTo(Operation.SNAPSHOT) > 0)
+        return Stream.of(Victim.NONE, Victim.SOURCE, Victim.TARGET)
+                .filter(victim -> victim != Victim.TARGET || operation.hasTarget())
                 .map(victim -> new Cell(operation, victim))
                 .toList();
+    }
+
+    static Cell withAllKills(Operation operation) {
+        return new Cell(operation, operation.hasTarget() ? Victim.BOTH : Victim.SOURCE);
     }
 
     /// Whether the next cell can continue with the same nodes.
@@ -75,7 +93,7 @@ record Cell(Operation operation, Victim victim) {
 
     /// Whether it needs the digest from before the first kill.
     boolean restarts() {
-        return operation == Operation.START || operation == Operation.SNAPSHOT;
+        return !operation.hasTarget();
     }
 
     void run(FullNode full) throws Exception {
@@ -107,7 +125,7 @@ record Cell(Operation operation, Victim victim) {
                             !full.node
                                     .probe("PING")
                                     .equals(new Reply.Failure(NodeProcess.NOBODY_LISTENS)));
-            interrupt(full, full.node, Cell::afterAMoment);
+            interrupt(full, full.node, _ -> after(MOMENT));
         }
         assertThat(full.node.digest()).isEqualTo(full.digest());
     }
@@ -115,7 +133,7 @@ record Cell(Operation operation, Victim victim) {
     private void snapshot(FullNode full) throws Exception {
         if (victim != Victim.NONE) {
             full.node.call("BGSAVE", "SCHEDULE");
-            interrupt(full, full.node, Cell::afterAMoment);
+            interrupt(full, full.node, _ -> after(MOMENT));
         }
         full.node.call("SAVE");
         assertThat(full.node.kill().start().serving().digest()).isEqualTo(full.digest());
@@ -137,8 +155,8 @@ record Cell(Operation operation, Victim victim) {
         var write =
                 Stream.concat(Stream.of(writer), Stream.of("--at", full.node.address(), file))
                         .toArray(String[]::new);
-        if (victim == Victim.SOURCE) {
-            interrupt(
+        if (victim.includes(Victim.SOURCE)) {
+            kill(
                     full,
                     full.node,
                     () ->
@@ -149,8 +167,8 @@ record Cell(Operation operation, Victim victim) {
         full.run(write);
         var target = full.another().start().serving();
         var read = new String[] {reader, "--flush", "--at", target.address(), file};
-        if (victim == Victim.TARGET) {
-            interrupt(full, target, () -> target.usedMemory() > full.size.data / PART, read);
+        if (victim.includes(Victim.TARGET)) {
+            kill(full, target, () -> target.usedMemory() > full.size.data / PART, read);
         }
         full.run(read);
         assertThat(ValueSums.of(target)).isEqualTo(expected);
@@ -179,7 +197,7 @@ record Cell(Operation operation, Victim victim) {
                 };
         var owner =
                 Slots.of(Bytes.of(full.firsts.getLast().key())) < Slots.COUNT / 2 ? first : second;
-        interrupt(full, owner, () -> owner.usedMemory() > full.size.data / PART, move);
+        interrupt(full, owner, bytes -> owner.usedMemory() > bytes, move);
         full.run(move);
         assertThat(ValueSums.of(first, second)).isEqualTo(expected);
     }
@@ -195,8 +213,7 @@ record Cell(Operation operation, Victim victim) {
 
     private void compare(FullNode full) throws Exception {
         var verify = new String[] {"verify", "--at", full.node.address()};
-        var began = Instant.now();
-        interrupt(full, full.peer, () -> Instant.now().isAfter(began.plusSeconds(1)), verify);
+        interrupt(full, full.peer, _ -> after(Duration.ofSeconds(1)), verify);
         awaitUpdates(full);
         full.run(verify);
     }
@@ -280,7 +297,7 @@ record Cell(Operation operation, Victim victim) {
                 }
             }
         }
-        interrupt(full, full.peer, Cell::afterAMoment);
+        interrupt(full, full.peer, _ -> after(MOMENT));
         awaitEqual(full);
         for (var first : full.firsts) {
             // Nothing empties a set_go, and a counter_b remains.
@@ -304,8 +321,8 @@ record Cell(Operation operation, Victim victim) {
         interrupt(
                 full,
                 full.peer,
-                () ->
-                        full.peer.stateBytes() > bytesBefore + full.size.data / PART
+                bytes ->
+                        full.peer.stateBytes() > bytesBefore + bytes
                                 || Instant.now().isAfter(latest));
         awaitEqual(full);
     }
@@ -333,27 +350,37 @@ record Cell(Operation operation, Victim victim) {
         }
     }
 
-    private static boolean afterAMoment() throws InterruptedException {
-        Thread.sleep(MOMENT);
+    private static boolean after(Duration pause) throws InterruptedException {
+        Thread.sleep(pause);
         return true;
     }
 
-    /// Kills the victim, if there is one, and starts it again.
+    /// Kills each victim. A second kill waits for more progress.
+    private void interrupt(FullNode full, SmallNode target, Progress progress, String... command)
+            throws Exception {
+        var part = full.size.data / PART;
+        if (victim.includes(Victim.SOURCE)) {
+            kill(full, full.node, () -> progress.isUnderWay(part), command);
+        }
+        if (victim.includes(Victim.TARGET)) {
+            var bytes = victim == Victim.BOTH ? part * 3 / 2 : part;
+            kill(full, target, () -> progress.isUnderWay(bytes), command);
+        }
+    }
+
+    /// Kills a node in the middle of an operation, and starts it again.
     ///
     /// @param command begins the operation, unless it is empty
-    private void interrupt(
-            FullNode full, SmallNode target, Callable<Boolean> isUnderWay, String... command)
+    private static void kill(
+            FullNode full, SmallNode node, Callable<Boolean> isUnderWay, String... command)
             throws Exception {
-        if (victim == Victim.NONE) {
-            return;
-        }
         var tool = command.length == 0 ? null : full.begin(command);
         full.await("the middle", () -> isUnderWay.call() || tool != null && !tool.isAlive());
-        var killed = (victim == Victim.SOURCE ? full.node : target).kill();
+        node.kill();
         if (tool != null) {
             tool.destroyForcibly().waitFor();
         }
-        killed.start().serving();
+        node.start().serving();
     }
 
     @Override

@@ -177,7 +177,10 @@ class SizeMatrixTest {
     private static List<Cell> chosen(String data) {
         var wanted = Pattern.compile(System.getProperty(CELLS)).asPredicate();
         return Stream.of(Cell.Operation.values())
-                .flatMap(operation -> Cell.of(operation).stream())
+                .flatMap(operation ->
+                        Boolean.getBoolean("minidote.both")
+                                ? Stream.of(Cell.withAllKills(operation))
+                                : Cell.of(operation).stream())
                 .filter(cell -> wanted.test(data + "/" + cell))
                 .toList();
     }
