@@ -5,8 +5,10 @@ import io.minidote.crdt.StreamNode.Branch;
 import io.minidote.crdt.StreamNode.Leaf;
 import io.minidote.crdt.StreamNode.Loose;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /// The entries of one lane, by index: an immutable tree that grows only at its end. An append
 /// copies no path until the last leaf is full, and a removal of any range copies two paths.
@@ -82,6 +84,25 @@ public final class StreamEntries implements Weighed {
             }
         }
         return before + low;
+    }
+
+    /// Tells whether an entry has a counter. The counters must be asked for in ascending order.
+    LongPredicate ascendingLookup() {
+        return new LongPredicate() {
+            private long[] counters = {};
+
+            @Override
+            public boolean test(long counter) {
+                if (counters.length == 0 || counters[counters.length - 1] < counter) {
+                    var from = count((leaf, at) -> leaf.counter(at) < counter);
+                    counters =
+                            from == size()
+                                    ? new long[] {Long.MAX_VALUE}
+                                    : some(from).stream().mapToLong(StreamEntry::counter).toArray();
+                }
+                return Arrays.binarySearch(counters, counter) >= 0;
+            }
+        };
     }
 
     StreamEntry at(int index) {

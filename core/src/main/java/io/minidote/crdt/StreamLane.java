@@ -122,16 +122,18 @@ public record StreamLane(
         return newest.with(rest[0]);
     }
 
-    /// The entries that the other side has not removed. They keep their leaves.
+    /// The entries that the other side has not removed. They keep their leaves. Counters identify
+    /// them, because ids begin again after the removal of a stream.
     private StreamEntries notRemovedAt(StreamLane other, VectorClock theirs, LongConsumer room) {
         var removed = new BitSet();
         var index = new int[1];
+        var isKept = other.entries.ascendingLookup();
         entries.forEach(
                 0,
                 entry ->
                         removed.set(
                                 index[0]++,
-                                theirs.contains(entry.dot()) && !other.hasEventOf(entry)));
+                                theirs.contains(entry.dot()) && !isKept.test(entry.counter())));
         var rest = entries;
         for (var to = removed.length(); to > 0; ) {
             var from = removed.previousClearBit(to - 1) + 1;
@@ -140,12 +142,6 @@ public record StreamLane(
             to = removed.previousSetBit(from - 1) + 1;
         }
         return rest;
-    }
-
-    /// Whether it has this very entry. Another one may have its id: after the stream was removed,
-    /// ids begin again.
-    private boolean hasEventOf(StreamEntry entry) {
-        return countTo(entry.counter()) > countTo(entry.counter() - 1);
     }
 
     @Override

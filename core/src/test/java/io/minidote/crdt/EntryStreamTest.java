@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -463,6 +464,35 @@ class EntryStreamTest extends CrdtContract<EntryStream, StreamOperation, StreamE
         assertThat(before.merge(seen, after, all)).isEqualTo(after);
         assertThat(after.merge(all, before, seen)).isEqualTo(after);
         assertThat(before.merge(seen, removed, VectorClock.EMPTY.with(A, 2)).value()).isEmpty();
+    }
+
+    @Test
+    void aMergeAppliesTheDeletionsOfBothSidesAcrossLeaves() {
+        var whole = EntryStream.EMPTY;
+        for (var i = 1; i <= 300; i++) {
+            whole = add(whole, A, i, i);
+        }
+        var mine = VectorClock.EMPTY.with(A, 301);
+        var theirs = VectorClock.EMPTY.with(A, 300).with(B, 1);
+        var random = new Random(80);
+        for (var round = 0; round < 100; round++) {
+            var deletion = deletion(random);
+            var a = apply(whole, deletion(random), A, 301);
+            var b = apply(whole, deletion, B, 1);
+            var expected = apply(a, deletion, B, 1).value();
+            assertThat(a.merge(mine, b, theirs).value()).isEqualTo(expected);
+            assertThat(b.merge(theirs, a, mine).value()).isEqualTo(expected);
+        }
+    }
+
+    /// A range of several leaves, and scattered entries.
+    private static StreamEffect deletion(Random random) {
+        var middle = random.nextInt(300);
+        return new StreamEffect.Delete(
+                LongStream.rangeClosed(1, 300)
+                        .filter(i -> Math.abs(i - middle) < 40 || random.nextInt(5) == 0)
+                        .mapToObj(i -> new StreamId(i, 0))
+                        .toList());
     }
 
     @Test
