@@ -110,7 +110,7 @@ final class MergeHandler {
             return;
         }
         var delivered = context.delivered();
-        var refused = remoteApplier.tooLarge();
+        var refused = remoteApplier.refusedFrames();
         var donors =
                 context.antiEntropy().peers().stream()
                         .filter(peer ->

@@ -45,7 +45,7 @@ final class RemoteApplier {
     private boolean memoryFull;
 
     /// By origin, the latest frame whose elements had no room.
-    private final Map<ReplicaId, Dot> tooLarge = new TreeMap<>();
+    private final Map<ReplicaId, Dot> refusedFrames = new TreeMap<>();
 
     RemoteApplier(
             ReplicaContext context,
@@ -79,18 +79,19 @@ final class RemoteApplier {
 
     /// Whether updates of peers wait for memory here.
     boolean lacksMemory() {
-        return !tooLarge().isEmpty() || memoryFull && !evictor.admitsPeers();
+        return !refusedFrames().isEmpty() || memoryFull && !evictor.admitsPeers();
     }
 
     /// The missing frames whose elements had no room.
-    Collection<Dot> tooLarge() {
-        if (!tooLarge.isEmpty()) {
-            tooLarge.values()
+    Collection<Dot> refusedFrames() {
+        if (!refusedFrames.isEmpty()) {
+            refusedFrames
+                    .values()
                     .removeIf(frame ->
                             context.broadcast.taken().contains(frame)
                                     || context.membership().retired().containsKey(frame.replica()));
         }
-        return tooLarge.values();
+        return refusedFrames.values();
     }
 
     long malformed() {
@@ -133,7 +134,7 @@ final class RemoteApplier {
     /// The frame is requested again. If it still has no room, [MergeHandler] fetches a state.
     private void dropFor(FrameRoom.Missing missing) {
         droppedForMemory++;
-        if (!missing.frame.equals(tooLarge.put(missing.frame.replica(), missing.frame))) {
+        if (!missing.frame.equals(refusedFrames.put(missing.frame.replica(), missing.frame))) {
             context.note("the memory has no room for the elements of the update " + missing.frame);
         }
     }
