@@ -63,6 +63,9 @@ final class Feed implements AutoCloseable {
 
     private long place;
 
+    /// Whether this round has keys that were never sent. A huge one takes many batches.
+    private boolean isCopyRound;
+
     /// The large keys that the new shards have as in the previous round.
     private final Set<Location> large = new HashSet<>();
 
@@ -109,7 +112,7 @@ final class Feed implements AutoCloseable {
     }
 
     boolean isCopying() {
-        return number == 0 || !uncopied.isEmpty();
+        return number == 0 || !uncopied.isEmpty() || isCopyRound && hasMore();
     }
 
     /// Whether this round may have a further batch.
@@ -175,6 +178,7 @@ final class Feed implements AutoCloseable {
                             ? Cargo.clear(0, Slots.COUNT - 1)
                             : Cargo.clear(shards.own().first(), shards.own().last());
         }
+        isCopyRound = !uncopied.isEmpty();
         copy(view, keys.size() + Math.max(MOST_ITEMS, keys.size()));
         if (uncopied.isEmpty() && requested > served) {
             serving = requested;
