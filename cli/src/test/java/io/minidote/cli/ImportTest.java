@@ -221,6 +221,26 @@ class ImportTest extends ImportFixture {
     }
 
     @Test
+    void aScanOmitsNothingOfABusySource() throws IOException {
+        var source = source(Program.VALKEY);
+        source.run("SET kept 1");
+        try (var network = new Forwarder(source.port())) {
+            var url = "redis://127.0.0.1:" + network.port();
+            for (var command : List.of("FUNCTION", "FT._LIST")) {
+                network.refusal =
+                        request -> request.contains(command) ? "BUSY a script runs" : null;
+                fails(
+                        node.imports("--flush", "--scan", url),
+                        ExitCode.UNREACHABLE,
+                        "a script runs");
+            }
+            network.refusal = _ -> null;
+            succeeds(node.imports("--scan", url));
+            assertThat(node.contents()).containsOnlyKeys("0/kept");
+        }
+    }
+
+    @Test
     void theNamedLimitAdmitsTheLongestValue() throws IOException {
         var source = source(Program.VALKEY);
         source.run("SETRANGE long 2097151 x");

@@ -11,6 +11,7 @@ import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
+import io.minidote.doors.heap.HeapFull;
 import io.minidote.local.NodePlace;
 import io.minidote.migration.move.Access;
 import io.minidote.migration.move.DatabaseMove;
@@ -200,6 +201,43 @@ class ReshardingFaultsTest {
                 assertThat(from.call(shard, 0, "INCR", KEYS.get(shard)).failsWith("MOVED"))
                         .isTrue();
             }
+        }
+    }
+
+    @Test
+    void aSwitchRepeatsRefusedRequests() throws Exception {
+        try (var from = ShardsInTest.serving(folder.resolve("old"), 1, 1, Map.of());
+                var to = ShardsInTest.serving(folder.resolve("new"), 2, 1, Map.of());
+                var network = new Forwarder(to.port(0, 0))) {
+            for (var key : KEYS) {
+                from.call(0, 0, "RPUSH", key, "x").number();
+            }
+            var isRefused = at("APPLY", 1).or(at("SEALED", 1)).or(at("ARRIVED", 1));
+            network.refusal = request -> isRefused.test(request) ? "ERR " + HeapFull.WHY : null;
+            var said =
+                    Moves.imports(from.port(0, 0), network.port(), "--switch", "--max-pause", "8s");
+
+            assertThat(said.exitCode()).as(said.err()).isZero();
+            assertThat((said.out() + said.err()).lines())
+                    .filteredOn(line -> line.contains(HeapFull.WHY))
+                    .hasSize(3);
+            for (var shard = 0; shard < 2; shard++) {
+                assertThat(to.call(shard, 0, "LRANGE", KEYS.get(shard), "0", "-1").texts())
+                        .containsExactly("x");
+            }
+        }
+    }
+
+    @Test
+    void theCopyLastsUntilTheEndOfAHugeKey() throws Exception {
+        try (var from = ShardsInTest.serving(folder, 1, 1, Map.of())) {
+            for (var i = 0; i < 20; i++) {
+                from.call(0, 0, "RPUSH", "list", "x".repeat(100_000)).number();
+            }
+            var reply =
+                    from.call(0, 0, "MINIDOTE.MOVE", "NEXT", "id", "4000000", "16383", "", "0", "0")
+                            .many();
+            assertThat(reply.get(reply.indexOf(new Reply.Text("copying")) + 1).number()).isOne();
         }
     }
 

@@ -167,7 +167,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 flush
                         ? RestoreFlush.askCapacity(shard.connection())
                         : Capacity.of(shard.connection().call(Capacity.REQUEST));
-        var pipeline = new RestorePipeline(shard.connection(), limits);
+        var pipeline = new RestorePipeline(shard.connection(), limits, progress());
         return new Share(
                 shard,
                 limits,

@@ -4,8 +4,9 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
-import io.minidote.doors.heap.HeapFull;
 import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.Overload;
+import io.minidote.migration.load.Progress;
 import io.minidote.migration.load.Window;
 import io.minidote.replica.RefusalCode;
 import java.io.IOException;
@@ -22,13 +23,10 @@ import java.util.concurrent.locks.LockSupport;
 /// succeed.
 final class RestorePipeline {
 
-    /// Maximum time without any arrival of requested rights, or without room in the heap.
+    /// Maximum time without any arrival of requested rights.
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private static final Duration PAUSE = Duration.ofMillis(20);
-
-    /// Each refusal for heap costs the node a collection.
-    private static final Duration HEAP_PAUSE = Duration.ofMillis(500);
 
     /// Maximum number and size of the transactions that empty one key.
     private static final int STEPS = 1 << 20;
@@ -44,7 +42,7 @@ final class RestorePipeline {
 
     private record Sent(BackupFile.Name name, List<String> words, boolean replaces) {}
 
-    private record Refused(Sent request, String why) {}
+    private record Refused(Sent request, String why, boolean isOverload) {}
 
     /// The keys that did not get their data, each with the reason.
     final Map<BackupFile.Name, String> problems = new LinkedHashMap<>();
@@ -57,16 +55,21 @@ final class RestorePipeline {
 
     private final RespConnection connection;
     private final Capacity limits;
+    private final Progress progress;
     private final Window<Sent> window;
     private final List<Refused> again = new ArrayList<>();
+
+    /// The keys among the [#problems] that have met an [Overload].
+    private final Set<BackupFile.Name> interrupted = new LinkedHashSet<>();
 
     /// Whether each request is finished before the next, so that any can be repeated.
     private boolean isStepwise;
 
-    /// False after a futile wait for heap: each further key would take as long.
-    private boolean awaitsHeap = true;
+    /// False after an [Overload] that has not ended: each further key would wait as long.
+    private boolean isPatient = true;
 
-    RestorePipeline(RespConnection connection, Capacity limits) {
+    RestorePipeline(RespConnection connection, Capacity limits, Progress progress) {
+        this.progress = progress;
         this.connection = connection;
         this.limits = limits;
         window = new Window<>(connection, this::accept);
@@ -85,26 +88,18 @@ final class RestorePipeline {
         }
     }
 
-    /// Removes the keys that lacked heap from the [#problems], and returns them. They must be sent
+    /// Removes the [#interrupted] keys from the [#problems], and returns them. They must be sent
     /// from their start, because later portions may have overtaken the refused one.
     Set<BackupFile.Name> beginRepetition() {
-        var names = new LinkedHashSet<BackupFile.Name>();
-        problems.forEach((name, why) -> {
-            if (lacksHeap(why)) {
-                names.add(name);
-            }
-        });
+        interrupted.retainAll(problems.keySet());
+        var names = Set.copyOf(interrupted);
         problems.keySet().removeAll(names);
         isStepwise = true;
         return names;
     }
 
-    private static boolean lacksHeap(String why) {
-        return why.contains(HeapFull.WHY);
-    }
-
-    private boolean isHeapMissing() {
-        return again.stream().map(Refused::why).anyMatch(RestorePipeline::lacksHeap);
+    private boolean isOverloaded() {
+        return again.stream().anyMatch(Refused::isOverload);
     }
 
     private void send(Sent request) throws IOException {
@@ -115,9 +110,15 @@ final class RestorePipeline {
     /// Waits until each request has succeeded or is among the [#problems].
     void finish() throws IOException {
         window.drain();
-        var until = System.nanoTime() + PATIENCE.toNanos();
-        while (!again.isEmpty() && System.nanoTime() < until) {
-            LockSupport.parkNanos((isHeapMissing() ? HEAP_PAUSE : PAUSE).toNanos());
+        again.stream()
+                .filter(Refused::isOverload)
+                .findFirst()
+                .ifPresent(each -> progress.note("%s", Overload.note(each.why())));
+        var since = System.nanoTime();
+        while (!again.isEmpty()
+                && System.nanoTime() - since
+                        < (isOverloaded() ? Overload.PATIENCE : PATIENCE).toNanos()) {
+            LockSupport.parkNanos((isOverloaded() ? Overload.PAUSE : PAUSE).toNanos());
             var refused = List.copyOf(again);
             again.clear();
             for (var each : refused) {
@@ -130,12 +131,19 @@ final class RestorePipeline {
             }
             window.drain();
             if (again.size() < refused.size()) {
-                until = System.nanoTime() + PATIENCE.toNanos();
+                since = System.nanoTime();
             }
         }
-        awaitsHeap &= !isHeapMissing();
-        again.forEach(each -> problems.putIfAbsent(each.request().name(), each.why()));
+        isPatient &= !isOverloaded();
+        again.forEach(this::giveUp);
         again.clear();
+    }
+
+    private void giveUp(Refused refused) {
+        var name = refused.request().name();
+        if (problems.putIfAbsent(name, refused.why()) == null && refused.isOverload()) {
+            interrupted.add(name);
+        }
     }
 
     /// Portions fit a transaction. So the cause is the reset of the old content, which names each
@@ -162,14 +170,18 @@ final class RestorePipeline {
 
     private void accept(Sent request, Reply reply) {
         switch (reply) {
-            case Reply.Failure(var error) when error.startsWith("ERR ") -> {
-                var why = error.substring(4);
+            case Reply.Failure(var error)
+                    when error.startsWith("ERR ") || isPatient && Overload.marks(error) -> {
+                var why = error.replaceFirst("^ERR ", "");
+                var refused = new Refused(request, why, Overload.marks(error));
                 if (has(why, RefusalCode.NORIGHTS)
                         || isTooLarge(why) && request.replaces()
-                        || lacksHeap(why) && awaitsHeap && (isStepwise || request.replaces())) {
-                    again.add(new Refused(request, why));
+                        || refused.isOverload()
+                                && isPatient
+                                && (isStepwise || request.replaces())) {
+                    again.add(refused);
                 } else {
-                    problems.putIfAbsent(request.name(), why);
+                    giveUp(refused);
                 }
             }
             // An error such as OOM applies to all later keys too.

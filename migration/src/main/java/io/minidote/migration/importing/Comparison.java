@@ -9,6 +9,7 @@ import io.minidote.doors.redis.ingest.JsonDialect;
 import io.minidote.doors.redis.ingest.ValueDigest;
 import io.minidote.doors.redis.rdb.BadInput;
 import io.minidote.doors.redis.rdb.Item;
+import io.minidote.migration.load.Overload;
 import io.minidote.shard.Slots;
 import java.io.IOException;
 import java.time.Duration;
@@ -336,7 +337,15 @@ final class Comparison implements AutoCloseable {
                                     "" + cutoff,
                                     "" + keys.getFirst().database()));
             keys.forEach(name -> words.add(name.word()));
-            var reply = load.ask(shard, node -> node.call(words));
+            var reply =
+                    load.ask(
+                            shard,
+                            node ->
+                                    Overload.outlast(
+                                            node.call(words),
+                                            Overload.PATIENCE,
+                                            text -> loader.progress.note("%s", text),
+                                            () -> node.call(words)));
             if (reply.failsWith("ERR unknown subcommand")) { // from an earlier release
                 differing.addAll(keys);
                 continue;

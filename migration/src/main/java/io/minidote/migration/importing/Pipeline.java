@@ -3,23 +3,21 @@ package io.minidote.migration.importing;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.client.Reply;
-import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.ingest.ImportBatch;
 import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.Overload;
 import io.minidote.migration.load.Progress;
 import io.minidote.migration.load.Window;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -30,9 +28,6 @@ final class Pipeline {
 
     /// The weight of a transaction without its items.
     private static final int EMPTY_WEIGHT = 1 << 10;
-
-    /// A transaction for which the node lacked heap is repeated this often, within ten seconds.
-    private static final int REPETITIONS = 5;
 
     /// An unanswered transaction.
     @SuppressWarnings("ArrayRecordComponent") // never compared or changed
@@ -182,36 +177,34 @@ final class Pipeline {
         }
     }
 
-    /// A node can lack heap for a moment, as during a snapshot of a huge key. It has then refused
-    /// the later transactions too, because they name the position of this one.
+    /// After an [Overload] the node has refused the later transactions too, because they name the
+    /// position of this one.
     private void accept(Sent sent, Reply reply) {
-        if (!lacksHeap(reply)) {
+        if (!Overload.marks(reply)) {
             check(sent, reply);
             return;
         }
-        var refused = new ArrayList<>(List.of(sent));
-        drain((later, _) -> refused.add(later));
-        refused.forEach(each -> check(each, repeat(each)));
-    }
-
-    private static boolean lacksHeap(Reply reply) {
-        return reply instanceof Reply.Failure(var error) && error.contains(HeapFull.WHY);
-    }
-
-    private Reply repeat(Sent sent) {
+        var later = new ArrayList<Sent>();
+        drain((each, _) -> later.add(each));
         try {
-            for (var attempt = 1; ; attempt++) {
-                node.connection().send(sent.words(), sent.data(), capacity.word());
-                node.connection().flush();
-                var reply = node.connection().receive();
-                if (!lacksHeap(reply) || attempt == REPETITIONS) {
-                    return reply;
-                }
-                LockSupport.parkNanos(Duration.ofSeconds(attempt).toNanos());
+            check(sent, outlast(sent, reply));
+            for (var each : later) {
+                check(each, outlast(each, repeat(each)));
             }
         } catch (IOException lost) {
             throw node.lost(lost);
         }
+    }
+
+    private Reply outlast(Sent sent, Reply reply) throws IOException {
+        return Overload.outlast(
+                reply, Overload.PATIENCE, text -> progress.note("%s", text), () -> repeat(sent));
+    }
+
+    private Reply repeat(Sent sent) throws IOException {
+        node.connection().send(sent.words(), sent.data(), capacity.word());
+        node.connection().flush();
+        return node.connection().receive();
     }
 
     private void check(Sent sent, Reply reply) {

@@ -98,7 +98,7 @@ final class ScanImport {
     }
 
     private void copyLibraries(Position at) throws IOException {
-        var reply = connection.call("FUNCTION", "DUMP");
+        var reply = SourceServer.callOptional(connection, "FUNCTION", "DUMP");
         if (reply instanceof Reply.Failure(var error)) {
             destination.progress.note(
                     "no functions are copied, because the source refused FUNCTION DUMP: %s", error);
@@ -115,7 +115,7 @@ final class ScanImport {
         if (at.database() != 0) {
             source.call(connection, "SELECT", "0");
         }
-        var list = connection.call("FT._LIST");
+        var list = SourceServer.callOptional(connection, "FT._LIST");
         if (list.failsWith("NOPERM")) {
             destination.progress.omit("search indexes, because the source refused FT._LIST");
         }
@@ -123,7 +123,9 @@ final class ScanImport {
             destination.progress.omit(
                     "the aliases of search indexes, and the options that FT.INFO does not show");
             try {
-                var words = IndexInfo.definition(connection.call("FT.INFO", name));
+                var words =
+                        IndexInfo.definition(
+                                SourceServer.callOptional(connection, "FT.INFO", name));
                 Item.index(bytes(name), words.stream().map(ScanImport::bytes).toList())
                         .forEach(item -> destination.add(item, at));
             } catch (Reply.UnexpectedReply _) {

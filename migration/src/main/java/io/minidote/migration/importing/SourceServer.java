@@ -62,11 +62,26 @@ record SourceServer(
         return reply;
     }
 
-    /// @throws IOException if the error is a passing one
-    ImportFailed refusal(String command, String error) throws IOException {
+    /// For a command that the source may lack or forbid.
+    ///
+    /// @throws IOException if its error is a passing one
+    static Reply callOptional(RespConnection connection, String... words) throws IOException {
+        var reply = connection.call(words);
+        if (reply instanceof Reply.Failure(var error)) {
+            requireLasting(error);
+        }
+        return reply;
+    }
+
+    private static void requireLasting(String error) throws IOException {
         if (error.matches("(LOADING|BUSY|NOMASTERLINK|MASTERDOWN) .*")) {
             throw new IOException(error);
         }
+    }
+
+    /// @throws IOException if the error is a passing one
+    ImportFailed refusal(String command, String error) throws IOException {
+        requireLasting(error);
         return new ImportFailed(
                 error.startsWith("NOAUTH")
                         ? this + " wants a password: see --source-password-file"

@@ -6,6 +6,7 @@ import io.minidote.client.RespConnection;
 import io.minidote.client.SlotOwner;
 import io.minidote.doors.redis.ingest.Ingest;
 import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.Overload;
 import io.minidote.migration.load.Progress;
 import io.minidote.migration.load.Room;
 import java.io.IOException;
@@ -160,7 +161,12 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
     Reply call(String... words) {
         Reply reply;
         try {
-            reply = connection.call(words);
+            reply =
+                    Overload.outlast(
+                            connection.call(words),
+                            Overload.PATIENCE,
+                            _ -> {},
+                            () -> connection.call(words));
         } catch (IOException lost) {
             throw lost(lost);
         }

@@ -3,11 +3,13 @@ package io.minidote.migration.move;
 import io.minidote.doors.users.Users;
 import io.minidote.migration.load.Capacity;
 import io.minidote.shard.Shard;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -17,6 +19,8 @@ import java.util.stream.Collectors;
 /// Carries data from the old shards to the new ones, without reading it. It keeps nothing that an
 /// interruption could lose.
 final class Carrier {
+
+    static final Duration REPORT_EVERY = Duration.ofSeconds(1);
 
     /// Larger portions would hold up the writer of a new shard.
     private static final long LARGEST_PORTION = 4 << 20;
@@ -42,6 +46,7 @@ final class Carrier {
     private final Set<List<String>> patterns = new HashSet<>();
     private final int argument;
     private final long most;
+    private long sentBytes;
 
     Carrier(Database from, Database to, String id, Consumer<String> note) throws Stopped {
         this.from = from;
@@ -99,6 +104,7 @@ final class Carrier {
                 var words =
                         List.of(Member.MOVE, "APPLY", id, Integer.toString(i), lane.feed, number);
                 to.members().get(j).send(with(words, loads.get(j)));
+                sentBytes += loads.get(j).length();
             }
             if (!loads.isEmpty()) {
                 loaded.add(lane);
@@ -142,6 +148,7 @@ final class Carrier {
     /// Carries everything that the members of the old shards have now, except [#staleKeys].
     void complete(Deadline deadline) throws Stopped {
         lanes.forEach(lane -> lane.ticket = 0);
+        var report = new Deadline("", REPORT_EVERY);
         do {
             if (deadline.isOver()) {
                 throw new Stopped(
@@ -150,6 +157,10 @@ final class Carrier {
                                         deadline, isCopying() ? ": the copy is not complete" : ""));
             }
             carry(true);
+            if (report.isOver()) {
+                report = new Deadline("", REPORT_EVERY);
+                note.accept(progress());
+            }
         } while (!lanes.stream()
                 .allMatch(lane -> lane.ticket > 0 && lane.last.number("served") >= lane.ticket));
     }
@@ -167,9 +178,10 @@ final class Carrier {
         return sum("more") == 0 && !isCopying();
     }
 
-    /// The keys that were sent whole, some of them repeatedly.
-    long sentKeys() {
-        return sum("keys");
+    /// Data that was sent repeatedly counts each time.
+    String progress() {
+        return String.format(
+                Locale.ROOT, "copying: %,d keys, %,d MiB", sum("keys"), sentBytes >> 20);
     }
 
     /// The large keys whose changes wait for a complete round.

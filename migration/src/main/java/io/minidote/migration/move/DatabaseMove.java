@@ -28,6 +28,7 @@ public record DatabaseMove(
     /// Copies the database, and follows it until the switch.
     public String follow(boolean flush) throws InterruptedException {
         try (var pair = awaitPair()) {
+            pair.reportTo(note);
             new Following(pair, note).run(flush);
             return "the database has moved";
         } catch (Stopped stopped) {
@@ -54,6 +55,7 @@ public record DatabaseMove(
 
     public String switchOver(Options options) {
         try (var pair = Pair.find(source, target)) {
+            pair.reportTo(note);
             return new Switch(source, pair, options, note).run(command.apply("--switch"));
         } catch (Stopped stopped) {
             throw stopped.with(oldState());

@@ -4,7 +4,6 @@ import io.minidote.migration.move.Stopped.Cause;
 import io.minidote.state.MoveFact.Phase;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 
 /// Copies the old database, and carries its changes until the switch.
@@ -17,7 +16,6 @@ final class Following {
     private static final Duration GATHERING = Duration.ofMillis(20);
 
     static final Duration RETRY = Duration.ofMillis(200);
-    private static final Duration REPORT_EVERY = Duration.ofSeconds(1);
 
     /// Further gaps show that two importers read different members of a shard.
     private static final int MOST_GAPS = 3;
@@ -101,7 +99,7 @@ final class Following {
                 caughtUp = began;
             }
             if (report.isOver()) {
-                report = new Deadline("", REPORT_EVERY);
+                report = new Deadline("", Carrier.REPORT_EVERY);
                 report(carrier, Duration.ofNanos(workedAt - caughtUp));
             }
             if (!hasCarried || carrier.isCaughtUp()) {
@@ -117,7 +115,7 @@ final class Following {
         var stale = carrier.staleKeys();
         note.accept(
                 carrier.isCopying()
-                        ? String.format(Locale.ROOT, "copying: %,d keys", carrier.sentKeys())
+                        ? carrier.progress()
                         : "following: lag %d ms%s"
                                 .formatted(
                                         lag.toMillis(),

@@ -4,15 +4,21 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
-import io.minidote.doors.heap.HeapFull;
+import io.minidote.migration.load.Overload;
 import io.minidote.migration.move.Stopped.Cause;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// The connection to one member of a shard. It is opened when it is needed.
+///
+/// It repeats a request after an [Overload]. Requests that are under way together may therefore run
+/// in any order.
 final class Member implements AutoCloseable {
 
     static final String MOVE = "MINIDOTE.MOVE";
@@ -22,6 +28,13 @@ final class Member implements AutoCloseable {
     private final Access access;
     private final String name;
     private @Nullable RespConnection connection;
+    private Consumer<String> note = _ -> {};
+
+    /// The requests that [#receive] has not answered, and the replies that were read ahead for
+    /// them.
+    private final Deque<List<String>> requests = new ArrayDeque<>();
+
+    private final Deque<Reply> replies = new ArrayDeque<>();
 
     /// Ends the wait for replies, if it is earlier than [#PATIENCE].
     private @Nullable Deadline deadline;
@@ -30,6 +43,10 @@ final class Member implements AutoCloseable {
     Member(Access access, String name) {
         this.access = access;
         this.name = name;
+    }
+
+    void reportTo(Consumer<String> receiver) {
+        note = text -> receiver.accept(name + ": " + text);
     }
 
     void limit(@Nullable Deadline until) {
@@ -54,6 +71,7 @@ final class Member implements AutoCloseable {
         try {
             connection().send(words);
             connection().flush();
+            requests.add(words);
         } catch (IOException failed) {
             throw lost(failed);
         }
@@ -61,8 +79,12 @@ final class Member implements AutoCloseable {
 
     Reply receive() throws Stopped {
         try {
-            var patience = deadline == null ? PATIENCE : deadline.left().plusMillis(1);
-            var reply = connection().waiting(patience).receive();
+            var request = requests.remove();
+            var first =
+                    replies.isEmpty()
+                            ? connection().waiting(patience()).receive()
+                            : replies.remove();
+            var reply = Overload.outlast(first, patience(), note, () -> repeat(request));
             if (reply instanceof Reply.Failure(var error)) {
                 throw refusal(error);
             }
@@ -70,6 +92,18 @@ final class Member implements AutoCloseable {
         } catch (IOException failed) {
             throw lost(failed);
         }
+    }
+
+    private Duration patience() {
+        return deadline == null ? PATIENCE : deadline.left().plusMillis(1);
+    }
+
+    /// It keeps the connection, because a new one may lead to another member.
+    private Reply repeat(List<String> request) throws IOException {
+        while (replies.size() < requests.size()) {
+            replies.add(connection().waiting(patience()).receive());
+        }
+        return connection().waiting(patience()).call(request);
     }
 
     Reply call(String... words) throws Stopped {
@@ -85,11 +119,11 @@ final class Member implements AutoCloseable {
         }
         var cause =
                 switch (error.split(" ", 2)[0]) {
-                    case "BUSY", "STOPPED" -> Cause.LOST;
+                    case "STOPPED" -> Cause.LOST;
                     case "LOADING" -> Cause.LOADING;
                     case "NOTFILLING", "ENDED" -> Cause.OVERTAKEN;
                     case "POSITION" -> Cause.GAP;
-                    default -> error.contains(HeapFull.WHY) ? Cause.LOST : Cause.REFUSED;
+                    default -> Overload.marks(error) ? Cause.LOST : Cause.REFUSED;
                 };
         return new Stopped(cause, "%s answered: %s".formatted(this, error));
     }
@@ -105,6 +139,8 @@ final class Member implements AutoCloseable {
     /// Drops the replies that are under way. The next request connects again.
     @Override
     public void close() {
+        requests.clear();
+        replies.clear();
         if (connection != null) {
             connection.close();
             connection = null;

@@ -4,6 +4,7 @@ import io.minidote.base.Fingerprint;
 import io.minidote.state.MoveFact.Phase;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /// The two databases of a move.
@@ -45,6 +46,15 @@ record Pair(Database from, Database to, String id) implements AutoCloseable {
                     "the old and the new shard.map overlap at %s%s. The new database needs other addresses, which minidote init --from OLD chooses"
                             .formatted(String.join(", ", shared), orSame));
         }
+    }
+
+    List<Member> members() {
+        return Stream.concat(from.members().stream(), to.members().stream()).toList();
+    }
+
+    /// Reports the waits for overloaded members.
+    void reportTo(Consumer<String> note) {
+        members().forEach(member -> member.reportTo(note));
     }
 
     /// Whether the switch has passed the point of no return.

@@ -6,7 +6,6 @@ import io.minidote.state.MoveFact.Phase;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Makes the new database the one that serves, or finishes an interrupted switch.
@@ -94,9 +93,7 @@ final class Switch {
     }
 
     private void limit(@Nullable Deadline deadline) {
-        Stream.of(pair.from(), pair.to())
-                .flatMap(database -> database.members().stream())
-                .forEach(member -> member.limit(deadline));
+        pair.members().forEach(member -> member.limit(deadline));
     }
 
     /// Holds the writes, and brings the last ones to every member of the new database.

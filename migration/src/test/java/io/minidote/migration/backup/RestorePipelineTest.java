@@ -1,11 +1,19 @@
 package io.minidote.migration.backup;
 
 import static io.minidote.migration.backup.RestorePipeline.has;
+import static io.minidote.migration.load.ScriptedServer.BUSY;
+import static io.minidote.migration.load.ScriptedServer.NO_HEAP;
 import static io.minidote.replica.RefusalCode.NORIGHTS;
 import static io.minidote.replica.RefusalCode.TOOLARGE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.migration.load.Capacity;
+import io.minidote.migration.load.ScriptedServer;
+import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestorePipelineTest {
 
@@ -24,5 +32,31 @@ class RestorePipelineTest {
         assertThat(has("a transaction has at most 9 changes", TOOLARGE)).isTrue();
         assertThat(has("lowering the counter_b needs rights of other replicas: 3", NORIGHTS))
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {NO_HEAP, BUSY})
+    void portionsKeepTheirOrderAfterAnOverload(String refusal) throws IOException {
+        try (var node =
+                new ScriptedServer(refusal, "+OK", refusal, "+OK", "+OK", refusal, "+OK", "+OK")) {
+            var name = new BackupFile.Name("0", "list");
+            var pipeline = new RestorePipeline(node.connection, Capacity.USUAL, node.progress);
+            sendPortions(pipeline, name);
+            assertThat(pipeline.beginRepetition()).containsExactly(name);
+            sendPortions(pipeline, name);
+
+            assertThat(pipeline.problems).isEmpty();
+            assertThat(String.join("", node.received("[a-c]"))).isEqualTo("aabc" + "abbc");
+            assertThat(node.notes.toString()).contains("waiting for the node");
+        }
+    }
+
+    private static void sendPortions(RestorePipeline pipeline, BackupFile.Name name)
+            throws IOException {
+        pipeline.send(name, List.of("a"), true);
+        pipeline.finish();
+        pipeline.send(name, List.of("b"), false);
+        pipeline.send(name, List.of("c"), false);
+        pipeline.finish();
     }
 }
