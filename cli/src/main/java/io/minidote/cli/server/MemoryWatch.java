@@ -168,9 +168,7 @@ final class MemoryWatch {
         if (node.guard().isMerging()) {
             node.door().endFollowers("a merge in place or a reload needs its memory");
         }
-        if (hasBackups
-                && node.guard().isMerging()
-                && node.door().endIdleBackups(Duration.ZERO) > 0) {
+        if (hasBackups && node.guard().isMerging() && node.door().endBackups() > 0) {
             LOG.warn("ended a backup: a merge in place or a reload needs its memory");
         }
         if (hasBackups && node.guard().isPaused() && node.door().endIdleBackups(IDLE_BACKUP) > 0) {

@@ -7,6 +7,7 @@ import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
+import io.minidote.doors.redis.connection.BackupReads;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.control.SentinelClients;
 import io.minidote.doors.redis.control.Tunable;
@@ -38,6 +39,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// An open door for clients of Redis.
@@ -230,11 +232,20 @@ public final class RedisDoor implements AutoCloseable {
     /// @return their number
     public int endIdleBackups(Duration idle) {
         var now = System.nanoTime();
+        return endBackups(exports -> exports.isIdle(now, idle));
+    }
+
+    /// The same for all backups. Lists of keys end too, because a reload would make them miss keys.
+    public int endBackups() {
+        return endBackups(BackupReads::isOpen);
+    }
+
+    private int endBackups(Predicate<BackupReads> isChosen) {
         var ended =
                 context.connections().stream()
                         .filter(each ->
                                 each instanceof Connection connection
-                                        && connection.exports().isIdle(now, idle))
+                                        && isChosen.test(connection.exports()))
                         .toList();
         ended.forEach(Connected::close);
         return ended.size();

@@ -10,6 +10,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.programs.RedisServer;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -358,6 +359,19 @@ class ClientCommandsTest {
             me.ask("SET", "k", "v");
             assertThat(me.ask("SHUTDOWN", "NOSAVE")).isEqualTo("closed");
             assertThat(asked).isEqualTo(List.of("save", "shutdown"));
+        }
+    }
+
+    @Test
+    void anIdleListOfKeysStaysOpenUntilAReload() throws IOException {
+        try (var door = open();
+                var backup = client(door);
+                var flush = client(door)) {
+            flush.ask("MINIDOTE.EXPORT", "BEGIN", "KEYS");
+            backup.ask("MINIDOTE.EXPORT", "BEGIN", "PARTS");
+            assertThat(door.endIdleBackups(Duration.ZERO)).isOne();
+            OneDoor.awaitClients(flush, 1, 0);
+            assertThat(door.endBackups()).isOne();
         }
     }
 }

@@ -95,10 +95,16 @@ public final class BackupReads {
         return true;
     }
 
-    /// Whether an export is open, and its client has requested nothing for this time. From any
+    /// Whether an export is open. From any thread.
+    public boolean isOpen() {
+        return open != null;
+    }
+
+    /// Whether an export keeps a view, and its client has requested nothing for this time. From any
     /// thread.
     public boolean isIdle(long now, Duration idle) {
-        return open != null && now - askedAt > idle.toNanos();
+        var export = open;
+        return export != null && export.keepsView && now - askedAt > idle.toNanos();
     }
 
     public Answer answer(Request request) {
@@ -111,7 +117,7 @@ public final class BackupReads {
             case "PATTERNS" -> patterns(open == null ? client.replica().view() : open.views.get());
             case "BEGIN" ->
                     request.size() == 3 && request.isKeyword(2, "KEYS")
-                            ? begin(request, client.replica()::view)
+                            ? begin(request, client.replica()::view, false)
                             : begin(request, client.replica().view());
             case "NEXT" -> open == null ? NONE_OPEN : next(open);
             case "PROGRESS" -> open == null ? NONE_OPEN : open.progress();
@@ -158,10 +164,10 @@ public final class BackupReads {
 
     /// @param view the exported moment
     Answer begin(Request request, View view) {
-        return begin(request, () -> view);
+        return begin(request, () -> view, true);
     }
 
-    private Answer begin(Request request, Supplier<View> views) {
+    private Answer begin(Request request, Supplier<View> views, boolean keepsView) {
         var form = request.size() == 3 ? request.keyword(2) : "";
         if (request.size() > 2 && !form.equals("PARTS") && !form.equals("KEYS")) {
             return Errors.SYNTAX;
@@ -174,6 +180,7 @@ public final class BackupReads {
         var export =
                 new Moment(
                         views,
+                        keepsView,
                         form,
                         Math.min(
                                 LARGEST_WHOLE,
@@ -187,6 +194,7 @@ public final class BackupReads {
     private static final class Moment {
 
         private final Supplier<View> views;
+        private final boolean keepsView;
         private final List<Bytes> buckets;
         private final Iterator<Bytes> others;
 
@@ -212,7 +220,8 @@ public final class BackupReads {
         private long rest;
         private long keysLeft;
 
-        Moment(Supplier<View> views, String form, long largest) {
+        Moment(Supplier<View> views, boolean keepsView, String form, long largest) {
+            this.keepsView = keepsView;
             this.views = views;
             this.form = form;
             this.largest = largest;
