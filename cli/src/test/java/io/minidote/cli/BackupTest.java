@@ -1,5 +1,6 @@
 package io.minidote.cli;
 
+import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.awaitility.Awaitility.await;
@@ -32,6 +33,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -351,5 +354,35 @@ class BackupTest {
         assertThat(run(a, "backup", folder.resolve("missing/x").toString()).err())
                 .contains(folder.resolve("missing") + " is not there");
         assertThat(folder.resolve("all.backup.unfinished")).doesNotExist();
+    }
+
+    @Test
+    void aShardThatEndsItsIdleBackupIsReadAtItsTurn() throws Exception {
+        try (var shards = ShardsInTest.serving(folder.resolve("shards"), 2, 1, Map.of());
+                var network = new Forwarder(shards.port(0, 0))) {
+            shards.call(0, 0, "SET", "b", "1").orFail();
+            shards.call(1, 0, "SET", "a", "1").orFail();
+            var hasBegun = new CompletableFuture<Void>();
+            var isClosed = new CompletableFuture<String>();
+            network.refusal =
+                    request ->
+                            request.contains("NEXT") && hasBegun.complete(null)
+                                    ? isClosed.join()
+                                    : null;
+            var file = folder.resolve("shards.backup").toString();
+            var backup =
+                    CompletableFuture.supplyAsync(
+                            () -> Said.by("backup", "--at", "" + network.port(), file),
+                            Thread::startVirtualThread);
+            hasBegun.get(30, TimeUnit.SECONDS);
+            shards.call(1, 0, "CLIENT", "KILL", "TYPE", "normal").orFail();
+            eventually(() ->
+                    assertThat(shards.call(1, 0, "CLIENT", "LIST").text())
+                            .doesNotContain("minidote.export"));
+            isClosed.complete(null);
+
+            assertThat(backup.get().err()).contains("connecting again");
+            assertThat(Said.by("restore", "--check", file).out()).contains("intact: 2 keys");
+        }
     }
 }

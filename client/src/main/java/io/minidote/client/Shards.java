@@ -54,6 +54,15 @@ public record Shards(List<Member> all) implements AutoCloseable {
         }
     }
 
+    /// Replaces the connection to a shard.
+    public Member reconnect(Member lost, Duration patience) throws IOException {
+        lost.connection().close();
+        add(lost.target(), lost.owner(), patience);
+        var member = all.removeLast();
+        all.set(all.indexOf(lost), member);
+        return member;
+    }
+
     private void add(Target target, SlotOwner owner, Duration patience) throws IOException {
         var connection = target.connect().inBytes();
         all.add(new Member(target, connection, owner));

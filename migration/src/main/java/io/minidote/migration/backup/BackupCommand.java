@@ -117,7 +117,18 @@ public final class BackupCommand implements Callable<Integer> {
                 var keys = 0L;
                 var received = 0L;
                 var earlierShards = 0L;
-                for (var view : views) {
+                for (var i = 0; i < views.size(); i++) {
+                    var view = views.get(i);
+                    if (i > 0 && view.isEnded()) {
+                        progress.note(
+                                "connecting again to a shard that has ended its idle connection%s",
+                                view.shard().owner().place());
+                        view =
+                                begin(
+                                        shards.reconnect(view.shard(), RespConnection.FOR_EVER),
+                                        moment,
+                                        users);
+                    }
                     var connection = view.shard().connection();
                     // Requests the next entries while the present ones are written.
                     connection.send("MINIDOTE.EXPORT", "NEXT");
@@ -169,7 +180,18 @@ public final class BackupCommand implements Callable<Integer> {
     ///
     /// @param bytes the memory of its data, or -1
     private record ShardView(
-            Shards.Member shard, String clock, long bytes, List<BackupFile.Entry> users) {}
+            Shards.Member shard, String clock, long bytes, List<BackupFile.Entry> users) {
+
+        /// A node closes an idle backup when updates need its memory.
+        boolean isEnded() {
+            try {
+                var _ = progress(shard.connection(), 0);
+                return false;
+            } catch (IOException _) {
+                return true;
+            }
+        }
+    }
 
     private static ShardView begin(Shards.Member shard, Optional<String> moment, boolean users)
             throws IOException {
