@@ -79,7 +79,7 @@ final class RestorePipeline {
     ///
     /// @param replaces whether it empties its key first
     void send(BackupFile.Name name, List<String> words, boolean replaces) throws IOException {
-        if (again.size() >= Window.REQUESTS) {
+        if (again.size() >= Window.REQUESTS || isOverloaded()) {
             finish();
         }
         send(new Sent(name, words, replaces));
@@ -99,7 +99,7 @@ final class RestorePipeline {
     }
 
     private boolean isOverloaded() {
-        return again.stream().anyMatch(Refused::isOverload);
+        return !again.isEmpty() && again.stream().anyMatch(Refused::isOverload);
     }
 
     private void send(Sent request) throws IOException {
@@ -115,10 +115,12 @@ final class RestorePipeline {
                 .findFirst()
                 .ifPresent(each -> progress.note("%s", Overload.note(each.why())));
         var since = System.nanoTime();
+        var hasRecovered = false;
         while (!again.isEmpty()
                 && System.nanoTime() - since
                         < (isOverloaded() ? Overload.PATIENCE : PATIENCE).toNanos()) {
-            LockSupport.parkNanos((isOverloaded() ? Overload.PAUSE : PAUSE).toNanos());
+            var wasOverloaded = isOverloaded();
+            LockSupport.parkNanos((wasOverloaded ? Overload.PAUSE : PAUSE).toNanos());
             var refused = List.copyOf(again);
             again.clear();
             for (var each : refused) {
@@ -130,7 +132,10 @@ final class RestorePipeline {
                 send(each.request());
             }
             window.drain();
-            if (again.size() < refused.size()) {
+            // The wait for rights begins after the first overload.
+            var recovers = wasOverloaded && !isOverloaded() && !hasRecovered;
+            hasRecovered |= recovers;
+            if (again.size() < refused.size() || recovers) {
                 since = System.nanoTime();
             }
         }

@@ -122,11 +122,12 @@ final class Pipeline {
         Arrays.fill(positions, Position.FLUSH);
         send(hold);
         Arrays.fill(positions, Position.NONE);
-        drain((sent, reply) -> {
+        drain((sent, firstReply) -> {
+            var reply = outlast(sent, firstReply);
             if (reply.failsWith("OOM")) {
                 token = "";
             } else {
-                accept(sent, reply);
+                check(sent, reply);
             }
         });
     }
@@ -186,25 +187,24 @@ final class Pipeline {
         }
         var later = new ArrayList<Sent>();
         drain((each, _) -> later.add(each));
-        try {
-            check(sent, outlast(sent, reply));
-            for (var each : later) {
-                check(each, outlast(each, repeat(each)));
-            }
-        } catch (IOException lost) {
-            throw node.lost(lost);
-        }
+        check(sent, outlast(sent, reply));
+        later.forEach(each -> check(each, outlast(each, repeat(each))));
     }
 
-    private Reply outlast(Sent sent, Reply reply) throws IOException {
+    /// No other transaction may be under way.
+    private Reply outlast(Sent sent, Reply reply) {
         return Overload.outlast(
                 reply, Overload.PATIENCE, text -> progress.note("%s", text), () -> repeat(sent));
     }
 
-    private Reply repeat(Sent sent) throws IOException {
-        node.connection().send(sent.words(), sent.data(), capacity.word());
-        node.connection().flush();
-        return node.connection().receive();
+    private Reply repeat(Sent sent) {
+        try {
+            node.connection().send(sent.words(), sent.data(), capacity.word());
+            node.connection().flush();
+            return node.connection().receive();
+        } catch (IOException lost) {
+            throw node.lost(lost);
+        }
     }
 
     private void check(Sent sent, Reply reply) {

@@ -216,7 +216,7 @@ final class Switchover {
             TargetNode node, int source, InfoFields info, long deadline, boolean isSure)
             throws InterruptedException {
         while (true) {
-            var state = node.state();
+            var state = node.state(Duration.ofNanos(deadline - System.nanoTime()));
             var positions = state.positions(sources);
             if (positions.isEmpty()) {
                 throw notSwitched(
@@ -258,7 +258,13 @@ final class Switchover {
     private void awaitMembers(long deadline) {
         for (var i = 0; i < members.length; i++) {
             var millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
-            if (nodes.get(i).call("WAIT", Long.toString(members[i]), Long.toString(millis)).number()
+            if (nodes.get(i)
+                            .call(
+                                    Duration.ZERO,
+                                    "WAIT",
+                                    Long.toString(members[i]),
+                                    Long.toString(millis))
+                            .number()
                     < members[i]) {
                 throw notSwitched("other members of the cluster are behind: see minidote status");
             }

@@ -75,7 +75,11 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
     }
 
     State state() {
-        var state = call(INGEST, "STATE").many();
+        return state(Overload.PATIENCE);
+    }
+
+    State state(Duration patience) {
+        var state = call(patience, INGEST, "STATE").many();
         return new State(state.get(0).text(), state.get(1).number(), state.get(2).text());
     }
 
@@ -159,12 +163,17 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
     }
 
     Reply call(String... words) {
+        return call(Overload.PATIENCE, words);
+    }
+
+    /// @param patience the longest wait for the end of an [Overload]
+    Reply call(Duration patience, String... words) {
         Reply reply;
         try {
             reply =
                     Overload.outlast(
                             connection.call(words),
-                            Overload.PATIENCE,
+                            patience,
                             _ -> {},
                             () -> connection.call(words));
         } catch (IOException lost) {

@@ -2,7 +2,6 @@ package io.minidote.migration.load;
 
 import io.minidote.client.Reply;
 import io.minidote.doors.heap.HeapFull;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -18,8 +17,8 @@ public final class Overload {
     public static final Duration PAUSE = Duration.ofMillis(500);
 
     /// Sends a request again, and returns its reply.
-    public interface Repetition {
-        Reply run() throws IOException;
+    public interface Repetition<E extends Exception> {
+        Reply run() throws E;
     }
 
     private Overload() {}
@@ -39,9 +38,8 @@ public final class Overload {
     }
 
     /// Returns the first other reply to a request, or its last refusal within `patience`.
-    public static Reply outlast(
-            Reply first, Duration patience, Consumer<String> note, Repetition again)
-            throws IOException {
+    public static <E extends Exception> Reply outlast(
+            Reply first, Duration patience, Consumer<String> note, Repetition<E> again) throws E {
         if (!(first instanceof Reply.Failure(var error) && marks(error))) {
             return first;
         }

@@ -169,11 +169,15 @@ final class Switch {
     }
 
     private void awaitMembers(Database database, Phase phase, String verb) {
+        var courtesy = new Deadline("", COURTESY);
         try {
-            database.awaitAll(phase, attempt, id, new Deadline("", COURTESY));
+            limit(courtesy);
+            database.awaitAll(phase, attempt, id, courtesy);
         } catch (Stopped stopped) {
             database.close();
             note.accept("%s; it %s when it has caught up".formatted(stopped.getMessage(), verb));
+        } finally {
+            limit(null);
         }
     }
 }

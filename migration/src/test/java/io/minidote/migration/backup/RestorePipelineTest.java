@@ -51,6 +51,17 @@ class RestorePipelineTest {
         }
     }
 
+    @Test
+    void anOverloadedNodeGetsNoFurtherKeys() throws IOException {
+        try (var node = new ScriptedServer(BUSY, "+OK", "+OK")) {
+            var pipeline = new RestorePipeline(node.connection, Capacity.USUAL, node.progress);
+            pipeline.send(new BackupFile.Name("0", "a"), List.of("a", "x".repeat(5 << 20)), true);
+            pipeline.send(new BackupFile.Name("0", "b"), List.of("b"), true);
+            pipeline.finish();
+            assertThat(node.received("[ab]")).containsExactly("a", "a", "b");
+        }
+    }
+
     private static void sendPortions(RestorePipeline pipeline, BackupFile.Name name)
             throws IOException {
         pipeline.send(name, List.of("a"), true);
