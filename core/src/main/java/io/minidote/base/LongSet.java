@@ -10,6 +10,7 @@ public final class LongSet {
 
     private static final long[] NOTHING = new long[0];
     private static final int SMALLEST = 8;
+    private static final double GOLDEN_SECTION = 0.6180339887;
 
     /// Arrays up to this length are used again after [#clear].
     private static final int LONGEST_KEPT = 1 << 10;
@@ -107,12 +108,16 @@ public final class LongSet {
         hasZero = false;
     }
 
-    /// In an order that follows from what was added and removed.
+    /// In an order that follows from the additions and removals. It jumps across the array: numbers
+    /// in the order of their places would pile up in another set, so a copy would take quadratic
+    /// time.
     public void forEach(LongConsumer action) {
         if (hasZero) {
             action.accept(0);
         }
-        for (var number : places) {
+        var stride = (int) (places.length * GOLDEN_SECTION) | 1;
+        for (var i = 0; i < places.length; i++) {
+            var number = places[i * stride & places.length - 1];
             if (number != 0) {
                 action.accept(number);
             }

@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 class LongSetTest {
 
@@ -34,5 +35,18 @@ class LongSetTest {
             set.clear();
             assertThat(set.isEmpty()).isTrue();
         }
+    }
+
+    /// In the order of the places, this copy takes more than a minute.
+    @Test
+    @Timeout(15)
+    void aCopyOfADenseSetTakesLinearTime() {
+        var set = new LongSet();
+        new Random(1).longs(3_100_000).forEach(set::add);
+        var copy = new LongSet();
+
+        copy.addAll(set);
+
+        assertThat(copy.size()).isEqualTo(3_100_000);
     }
 }
