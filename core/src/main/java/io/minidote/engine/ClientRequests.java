@@ -364,7 +364,7 @@ final class ClientRequests {
         var now = context.expiryTime().millis();
         if (context.blockedUpdates.size() > 0) {
             var keys = context.state.expiryIndex().keys();
-            keys.between(expiredUpTo, now).forEach(context.blockedUpdates::expired);
+            keys.forEachBetween(expiredUpTo, now, (key, _) -> context.blockedUpdates.expired(key));
         }
         expiredUpTo = now;
     }

@@ -193,11 +193,6 @@ public final class KeyExpiryIndex {
         return next == Long.MAX_VALUE ? OptionalLong.empty() : OptionalLong.of(next);
     }
 
-    /// The keys that expire after `from` and up to `upTo`, the earliest first.
-    public List<Location> between(long from, long upTo) {
-        return from >= upTo ? List.of() : find(from + 1, upTo, Integer.MAX_VALUE);
-    }
-
     /// The keys that expire up to `millis`, the earliest first, at most `most`.
     public List<Location> upTo(long millis, int most) {
         return entries.ceiling(LEFT_OVER) > millis ? List.of() : find(LEFT_OVER, millis, most);
@@ -227,7 +222,7 @@ public final class KeyExpiryIndex {
 
     /// Passes the keys that expire after `from` and up to `upTo` to `action`, which must not change
     /// objects.
-    void forEachBetween(long from, long upTo, BiConsumer<Location, Slot> action) {
+    public void forEachBetween(long from, long upTo, BiConsumer<Location, Slot> action) {
         if (from < upTo && entries.ceiling(from + 1) <= upTo) {
             new Search(upTo, Integer.MAX_VALUE, _ -> true, action).run(entries, from + 1);
         }

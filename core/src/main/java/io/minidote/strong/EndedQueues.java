@@ -8,6 +8,7 @@ import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.state.Location;
+import io.minidote.state.Slot;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
@@ -38,16 +39,22 @@ final class EndedQueues {
     /// Adds the removals to a draft that has no calls yet.
     void removeOn(EntryDraft draft, HybridTime now) {
         var state = host.state();
-        for (var key : state.expiryIndex().keys().between(known, now.millis())) {
-            if (state.strong().covers(key.bucket(), key.key()) && hasEnded(key, now)) {
-                due.add(key);
-            }
-        }
+        state.expiryIndex()
+                .keys()
+                .forEachBetween(
+                        known,
+                        now.millis(),
+                        (key, slot) -> {
+                            if (state.strong().covers(key.bucket(), key.key())
+                                    && hasEnded(slot, now)) {
+                                due.add(key);
+                            }
+                        });
         known = now.millis();
         var keys = due.iterator();
         for (var left = MOST; left > 0 && keys.hasNext(); ) {
             var key = keys.next();
-            if (!hasEnded(key, now)) {
+            if (!hasEnded(state.slot(key), now)) {
                 keys.remove();
                 continue;
             }
@@ -62,8 +69,7 @@ final class EndedQueues {
         }
     }
 
-    private boolean hasEnded(Location key, HybridTime now) {
-        var slot = host.state().slot(key);
+    private static boolean hasEnded(Slot slot, HybridTime now) {
         return slot.isOver(now) && StrongWrites.isQueue(slot);
     }
 

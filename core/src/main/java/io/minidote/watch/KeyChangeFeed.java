@@ -231,11 +231,16 @@ public final class KeyChangeFeed {
             return List.of();
         }
         var notices = new ArrayList<KeyChange>();
-        for (var location : index.keys().between(since.millis(), time.millis())) {
-            if (state.slot(location).showsAny(false, since)) {
-                notices.add(new KeyChange.Expired(location.bucket(), location.key()));
-            }
-        }
+        index.keys()
+                .forEachBetween(
+                        since.millis(),
+                        time.millis(),
+                        (location, slot) -> {
+                            if (slot.showsAny(false, since)) {
+                                notices.add(
+                                        new KeyChange.Expired(location.bucket(), location.key()));
+                            }
+                        });
         for (var location : index.hiddenBy(time.millis())) {
             var slot = state.slot(location);
             var due = slot.get(RecursiveResetMap.TYPE).dueAfter(since.millis()).orElse(View.NEVER);
