@@ -126,6 +126,7 @@ final class RemovalHandler {
                             "%s is the last member: its data would be lost"
                                     .formatted(context.self)));
         } else {
+            rightsHandler.beginLeave();
             context.leave = Optional.of(new Leave(id, deadline, context.delivered(), rebuilds));
         }
     }
@@ -155,9 +156,7 @@ final class RemovalHandler {
             context.reply(
                     leave.id(), new Response.Refused(stays + behind.orElse("its time is over")));
             context.leave = Optional.empty();
-        } else if (behind.isEmpty()
-                && (rightsHandler.leave()
-                        || writer.issue(new Transaction.Forgotten(context.self)).isEmpty())) {
+        } else if (behind.isEmpty() && issuesNextStep()) {
             context.leave =
                     Optional.of(
                             new Leave(
@@ -166,6 +165,18 @@ final class RemovalHandler {
                                     context.delivered(),
                                     leave.rebuilds()));
         }
+    }
+
+    /// Hands over rights, and at last forgets this replica. Rights without room are left to the
+    /// heir.
+    ///
+    /// @return whether the members must receive the result before the next step
+    private boolean issuesNextStep() {
+        return switch (rightsHandler.leave()) {
+            case MORE -> false;
+            case HANDED -> true;
+            case DONE, REFUSED -> writer.issue(new Transaction.Forgotten(context.self)).isEmpty();
+        };
     }
 
     /// The join of this replica has been delivered.

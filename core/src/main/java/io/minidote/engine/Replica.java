@@ -453,6 +453,7 @@ public final class Replica {
                 && !hasDeliverable()
                 && !context.state.awaitsSweep()
                 && context.rightsDemand.isEmpty()
+                && rightsHandler.isIdle(soon)
                 && !context.donor.isBusy()
                 && !context.stateFetcher.isBusy()
                 && context.antiEntropy().isIdle()

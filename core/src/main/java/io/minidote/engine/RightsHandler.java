@@ -10,15 +10,16 @@ import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.replica.Change;
 import io.minidote.state.Location;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Moves the rights of bounded counters to the replicas whose clients need them.
 ///
@@ -36,8 +37,11 @@ import java.util.TreeSet;
 /// of that one: [io.minidote.membership.Membership#heir].
 final class RightsHandler {
 
-    /// Maximum changes of counters in one transaction that hands rights over.
-    private static final int MOST_AT_ONCE = 10_000;
+    /// The time between two steps of an heir, in which the writer serves clients.
+    private static final Duration PAUSE = Duration.ofMillis(20);
+
+    /// A leaving replica takes no updates, so it makes this many steps at once.
+    private static final int LEAVING_STEPS = 20;
 
     private final ReplicaContext context;
     private final Writer writer;
@@ -47,6 +51,9 @@ final class RightsHandler {
 
     /// The time of the next search for rights to share out.
     private Instant nextLook = Instant.EPOCH;
+
+    private @Nullable RightsSweep inheritance;
+    private @Nullable RightsSweep departure;
 
     RightsHandler(ReplicaContext context, Writer writer) {
         this.context = context;
@@ -186,11 +193,21 @@ final class RightsHandler {
 
     // --- handing over all rights
 
-    /// Hands over the rights of this replica, which is leaving.
-    ///
-    /// @return whether it had any, and the log had room
-    boolean leave() {
-        return writer.handOver(shares(List.of(context.self), List.copyOf(others())));
+    /// Drops the progress of an earlier attempt to leave.
+    void beginLeave() {
+        departure = null;
+    }
+
+    /// Hands over the next rights of this replica, which is leaving.
+    RightsSweep.Result leave() {
+        if (departure == null) {
+            departure = new RightsSweep(Set.of(context.self), context, writer);
+        }
+        var result = RightsSweep.Result.MORE;
+        for (var i = 0; i < LEAVING_STEPS && result == RightsSweep.Result.MORE; i++) {
+            result = departure.step(List.copyOf(others()));
+        }
+        return result;
     }
 
     /// Shares out the rights of ended replicas whose heir this replica is.
@@ -207,14 +224,25 @@ final class RightsHandler {
                 || context.steadyTime.isBefore(nextLook)) {
             return;
         }
-        nextLook = context.steadyTime.plus(context.settings.limits().retryAfter());
-        var shares =
-                shares(ended, List.copyOf(context.removalDecision.heard(context.membership())));
-        if (shares.isEmpty()) {
-            sharedOut.addAll(ended);
-        } else {
-            writer.handOver(shares);
+        if (inheritance == null || !inheritance.holders.equals(ended)) {
+            inheritance = new RightsSweep(ended, context, writer);
         }
+        var result =
+                inheritance.step(List.copyOf(context.removalDecision.heard(context.membership())));
+        nextLook =
+                context.steadyTime.plus(
+                        result == RightsSweep.Result.MORE
+                                ? PAUSE
+                                : context.settings.limits().retryAfter());
+        if (result == RightsSweep.Result.DONE) {
+            sharedOut.addAll(ended);
+        }
+    }
+
+    /// Whether no next step of an heir is due soon.
+    boolean isIdle(Duration soon) {
+        return !context.steadyTime.isBefore(nextLook)
+                || context.steadyTime.plus(soon).isBefore(nextLook);
     }
 
     private boolean isHeirOf(ReplicaId ended) {
@@ -222,31 +250,5 @@ final class RightsHandler {
                 .heir(ended, context.stability.stable())
                 .filter(context.self::equals)
                 .isPresent();
-    }
-
-    /// The changes that hand all rights of some replicas to others, or the first part of them.
-    private List<Change<BoundedCounter, BoundedCounter.Operation, BoundedCounter.Effect>> shares(
-            Collection<ReplicaId> from, List<ReplicaId> others) {
-        var shares =
-                new ArrayList<
-                        Change<BoundedCounter, BoundedCounter.Operation, BoundedCounter.Effect>>();
-        var objects = context.state.objects();
-        for (var bucket : objects.buckets()) {
-            for (var object : objects.entries(bucket)) {
-                if (object.state() instanceof BoundedCounter counter) {
-                    var key = key(bucket, object.key().key());
-                    for (var holding : counter.holdings()) {
-                        if (from.contains(holding.holder())) {
-                            counter.shares(holding.holder(), others, shares.size())
-                                    .forEach(share -> shares.add(new Change<>(key, share)));
-                        }
-                    }
-                }
-                if (shares.size() >= MOST_AT_ONCE) {
-                    return shares;
-                }
-            }
-        }
-        return shares;
     }
 }

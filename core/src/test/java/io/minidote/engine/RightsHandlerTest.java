@@ -27,7 +27,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Rights go where they are wanted, and are never spent twice.
 class RightsHandlerTest {
@@ -271,6 +275,45 @@ class RightsHandlerTest {
         cluster.cutOff("c");
         assertThat(a.view.membership().retired()).containsKey(C);
         assertThat(rights(a)).isEqualTo(rights(A, 8L, B, 2L));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void manyCountersAreHandedOverInShortSteps(boolean leaves) {
+        var cluster = Cluster.running("a", "b", "c");
+        var a = cluster.machine("a");
+        var c = cluster.machine("c");
+        var keys =
+                IntStream.range(0, leaves ? 7_000 : 3_000)
+                        .mapToObj(i -> new Key<>(Bytes.of(i % 2), Bytes.of(i), BoundedCounter.TYPE))
+                        .toList();
+        c.update(
+                keys.stream()
+                        .map(key -> new Change<>(key, new Operation.Increment(2)))
+                        .toArray(Change<?, ?, ?>[]::new));
+        cluster.settle();
+        if (leaves) {
+            c.step(new Input.Leave(new Cluster.Asked("leave"), cluster.now.plusSeconds(60)));
+        } else {
+            cluster.cutOff("c");
+            destroyed(a, "c", false);
+        }
+        var giver = leaves ? c : a;
+        var remaining = new TreeSet<Long>();
+        for (var i = 0; i < 200 && !remaining.contains(0L); i++) {
+
+            remaining.add(
+                    keys.stream().filter(key -> giver.view.read(key).spendable(C) > 0).count());
+            assertThat(leaves && a.view.membership().isForgotten(C) && !remaining.contains(0L))
+                    .as("it has left with rights")
+                    .isFalse();
+            cluster.pass(100);
+        }
+        cluster.settle();
+
+        assertThat(remaining).contains(0L).anyMatch(count -> count > 0 && count < keys.size());
+        assertThat(keys).allMatch(key -> a.view.read(key).rights().equals(rights(A, 1L, B, 1L)));
+        assertThat(a.view.membership().retired()).containsKey(C);
     }
 
     // --- what the forgotten have left

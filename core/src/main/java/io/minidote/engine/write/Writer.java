@@ -498,13 +498,10 @@ public final class Writer {
 
     /// Hands rights of bounded counters on, as far as there is room.
     ///
-    /// @return whether any were
-    public boolean handOver(
+    /// @return the number of the first ones that were committed
+    public int handOver(
             List<Change<BoundedCounter, BoundedCounter.Operation, BoundedCounter.Effect>> shares) {
-        shared.end();
-        var before = context.outbox.appended();
-        commitUnasked(shares, Writer::draftEach);
-        return context.outbox.appended() > before;
+        return commitUnasked(shares, Writer::draftEach);
     }
 
     private static void draftEach(
