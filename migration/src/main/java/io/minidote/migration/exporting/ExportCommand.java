@@ -141,6 +141,8 @@ public final class ExportCommand implements Callable<Integer> {
                             file,
                             output.size(),
                             joined.omitted));
+        } finally {
+            report.flush();
         }
     }
 }

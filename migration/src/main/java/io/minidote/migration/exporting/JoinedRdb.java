@@ -58,6 +58,7 @@ final class JoinedRdb {
                 unwritten += reply.get(1);
                 bytes += reply.get(1).length();
                 if (progress.isDue()) {
+                    report.flush();
                     progress.bytes("exported", bytes, 0);
                 }
                 var to = unwritten.length() - FOOTER;
@@ -68,12 +69,15 @@ final class JoinedRdb {
                 }
             } else if (!reply.get(3).contains(" FT.") || indexes.add(reply)) {
                 omitted++;
-                report.println(
-                        "left out of %s/%s: %s"
-                                .formatted(
-                                        BackupFile.bytes(reply.get(1)),
-                                        BackupFile.bytes(reply.get(2)),
-                                        reply.get(3)));
+                // There may be millions of lines, and `println` would flush each.
+                report.print(
+                        "left out of "
+                                + BackupFile.bytes(reply.get(1))
+                                + "/"
+                                + BackupFile.bytes(reply.get(2))
+                                + ": "
+                                + reply.get(3)
+                                + System.lineSeparator());
             }
         }
         hasHeader = true;
