@@ -5,6 +5,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
+import io.minidote.shard.Slots;
 import io.minidote.state.Location;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,5 +115,14 @@ public record Limit(Location name, long most, long millis) {
                     ? window
                     : null;
         }
+    }
+
+    /// The slot by which any key is routed, or [Slots#NONE]. A window has the slot of its limit.
+    public static int routingSlot(Location at) {
+        if (!at.bucket().equals(BUCKET)) {
+            return Slots.of(at.bucket(), at.key());
+        }
+        var window = Window.of(at.key());
+        return window == null ? Slots.NONE : Slots.of(window.limit().name().key());
     }
 }

@@ -5,8 +5,10 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.doors.redis.backup.Portion;
 import io.minidote.doors.users.Users;
+import io.minidote.limit.Limit;
 import io.minidote.migration.load.OutputFile;
 import io.minidote.shard.Slots;
+import io.minidote.state.Location;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -41,7 +43,7 @@ public final class BackupFile {
 
         /// [Slots#NONE] for the data that each shard has for itself, such as functions and users.
         int slot() {
-            return Slots.of(BackupFile.bytes(bucket), BackupFile.bytes(key));
+            return Limit.routingSlot(new Location(BackupFile.bytes(bucket), BackupFile.bytes(key)));
         }
 
         public long bytes() {

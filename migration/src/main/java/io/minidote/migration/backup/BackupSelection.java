@@ -27,6 +27,12 @@ final class BackupSelection {
         if (Slots.divide(BackupFile.bytes(entry.bucket()))) {
             return true;
         }
+        // Only the window of a rate limit has a slot here. Earlier releases restore it at all
+        // shards.
+        var slot = entry.name().slot();
+        if (slot != Slots.NONE) {
+            return shard.owns(slot);
+        }
         if (entry.bucket().equals(IMPORT)) {
             return false;
         }

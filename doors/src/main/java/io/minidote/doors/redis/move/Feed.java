@@ -7,6 +7,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.export.KeyChanges;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.limit.Limit;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.shard.Slots;
 import io.minidote.state.Location;
@@ -167,7 +168,7 @@ final class Feed implements AutoCloseable {
             return false;
         }
         changes.advance().stream()
-                .filter(at -> MovedKeys.slot(at) != Slots.NONE)
+                .filter(at -> Limit.routingSlot(at) != Slots.NONE)
                 .forEach(keys::add);
         var view = changes.view();
         if (number == 0) {
@@ -237,7 +238,7 @@ final class Feed implements AutoCloseable {
     }
 
     private Iterator<Cargo> cargo(Location at) {
-        if (MovedKeys.slot(at) == Slots.NONE) {
+        if (Limit.routingSlot(at) == Slots.NONE) {
             return Collections.emptyIterator();
         }
         var size = MovedKeys.size(changes.view(), at);
@@ -294,7 +295,8 @@ final class Feed implements AutoCloseable {
                 loads.forEach(next::write);
                 bytes += next.bytes() * loads.size();
             } else {
-                var index = Collections.binarySearch(plan.lastSlots(), MovedKeys.slot(next.at()));
+                var index =
+                        Collections.binarySearch(plan.lastSlots(), Limit.routingSlot(next.at()));
                 next.write(loads.get(index < 0 ? -index - 1 : index));
                 bytes += next.bytes();
             }

@@ -11,6 +11,7 @@ import io.minidote.doors.redis.ingest.ImportBatch;
 import io.minidote.doors.redis.ingest.ImportBatch.Stored;
 import io.minidote.doors.redis.move.Replies.Failed;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.limit.Limit;
 import io.minidote.move.MoveIntent;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Intent.Outcome;
@@ -283,7 +284,8 @@ final class Landing {
                         keys.stream()
                                 .map(key -> new Location(bucket, key))
                                 .filter(at ->
-                                        MovedKeys.slot(at) >= first && MovedKeys.slot(at) <= last)
+                                        Limit.routingSlot(at) >= first
+                                                && Limit.routingSlot(at) <= last)
                                 .toList());
                 if (place == 0) {
                     break;

@@ -44,15 +44,6 @@ final class MovedKeys {
         return !areDivided(bucket) && !STAYING.contains(bucket);
     }
 
-    /// The slot by which a key is routed; [Slots#NONE] if it is not.
-    static int slot(Location at) {
-        if (!at.bucket().equals(Limit.BUCKET)) {
-            return Slots.of(at.bucket(), at.key());
-        }
-        var window = Limit.Window.of(at.key());
-        return window == null ? Slots.NONE : Slots.of(window.limit().name().key());
-    }
-
     /// The weight of a key. An edit can make a string much longer than that.
     static long size(View view, Location at) {
         var found = view.find(at.bucket(), at.key());
