@@ -1,9 +1,5 @@
 package io.minidote.migration.backup;
 
-import io.minidote.base.ByteTree;
-import io.minidote.base.Bytes;
-import io.minidote.base.PersistentMap;
-import io.minidote.base.TreeEditor;
 import io.minidote.client.SlotOwner;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.backup.Portion;
@@ -12,12 +8,8 @@ import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -32,10 +24,10 @@ public final class BackupContents {
     final BackupPatterns patterns = new BackupPatterns();
 
     /// The keys whose data is damaged, or of a later release.
-    final Set<BackupFile.Name> damaged = new LinkedHashSet<>();
+    final KeyNotes damaged = new KeyNotes();
 
     /// The value of each `counter_b`; null until one is needed. There may be millions.
-    private @Nullable ByteTree bounded;
+    private @Nullable KeyNotes bounded;
 
     /// Empty unless the backup was read thoroughly.
     public final NeededRoom size = new NeededRoom();
@@ -58,7 +50,7 @@ public final class BackupContents {
             } else if (entry.isPattern()) {
                 patterns.add(entry);
             } else if (!add(entry, thoroughly)) {
-                damaged.add(entry.name());
+                damaged.add(entry.name(), "");
             }
         });
     }
@@ -114,7 +106,7 @@ public final class BackupContents {
         read(entry -> {
             var slot = entry.name().slot();
             for (var i = 0; i < shards.size(); i++) {
-                if (shards.get(i).owns(slot) && entry.isKey() && !damaged.contains(entry.name())) {
+                if (shards.get(i).owns(slot) && entry.isKey() && !damaged.has(entry.name())) {
                     add(sizes.get(i), entry, entry.portion().orElseThrow());
                 }
             }
@@ -127,34 +119,19 @@ public final class BackupContents {
         if (bounded == null) {
             bounded = readBounded();
         }
-        var key = joined(name);
-        var found = bounded.seek(PersistentMap.place(key), key);
-        return found.isFound()
-                ? Optional.of(new BigInteger(found.value().text()))
-                : Optional.empty();
+        return bounded.find(name).map(BigInteger::new);
     }
 
-    private ByteTree readBounded() throws IOException {
-        var all = new TreeEditor[] {ByteTree.NARROW.edit()};
-        var count = new AtomicLong();
+    private KeyNotes readBounded() throws IOException {
+        var all = new KeyNotes();
         read(entry -> {
-            var value =
-                    entry.isKey()
-                            ? entry.portion().flatMap(Portion::boundedValue)
-                            : Optional.empty();
-            if (value.isPresent()) {
-                var key = joined(entry.name());
-                all[0].put(PersistentMap.place(key), key, Bytes.of(value.get().toString()));
-                if (count.incrementAndGet() % 1_024 == 0) { // an editor holds its changes unpacked
-                    all[0] = all[0].build().edit();
-                }
+            if (entry.isKey()) {
+                entry.portion()
+                        .flatMap(Portion::boundedValue)
+                        .ifPresent(value -> all.add(entry.name(), value.toString()));
             }
         });
-        return all[0].build();
-    }
-
-    private static Bytes joined(BackupFile.Name name) {
-        return BackupFile.bytes(name.bucket().length() + ":" + name.bucket() + name.key());
+        return all;
     }
 
     /// The size of all entries of keys.
@@ -172,22 +149,25 @@ public final class BackupContents {
 
     /// The keys of a shard that can't be restored in portions of at most `most` bytes, each with
     /// the reason.
-    Map<BackupFile.Name, String> unfit(long most, SlotOwner shard) throws IOException {
-        var unfit = new LinkedHashMap<BackupFile.Name, String>();
-        damaged.forEach(name -> unfit.put(name, "its data is damaged, or of a later release"));
+    KeyNotes unfit(long most, SlotOwner shard) throws IOException {
+        var unfit = new KeyNotes();
+        damaged.forEach((name, _) -> {
+            if (shard.owns(name.slot())) {
+                unfit.add(name, "its data is damaged, or of a later release");
+            }
+        });
         if (largestPiece > most) {
             read(entry -> {
                 long bytes =
                         entry.portion().map(portion -> largestPiece(entry, portion)).orElse(0L);
-                if (bytes > most) {
-                    unfit.put(
+                if (bytes > most && shard.owns(entry.name().slot())) {
+                    unfit.add(
                             entry.name(),
                             "one element takes %,d bytes, and the cluster accepts %,d: raise limit.value at every node"
                                     .formatted(bytes, most));
                 }
             });
         }
-        unfit.keySet().removeIf(name -> !shard.owns(name.slot()));
         return unfit;
     }
 }

@@ -13,8 +13,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -47,9 +45,6 @@ import picocli.CommandLine.Spec;
             "  minidote restore --moment 2026-01-31T08:30:00Z     from the node's own history"
         })
 public final class RestoreCommand implements Callable<Integer> {
-
-    /// Maximum number of problems in the output.
-    private static final int SHOWN = 20;
 
     @Spec private CommandSpec spec;
     @Mixin private Target target = new Target();
@@ -206,9 +201,9 @@ public final class RestoreCommand implements Callable<Integer> {
         } else if (backup.users.count() > 0) {
             say("the backup also has %,d users, which --users restores", backup.users.count());
         }
-        list(
-                "merged with the backup, because nothing can empty their sets",
-                shares.stream().flatMap(share -> share.pipeline().kept.stream()).toList());
+        var kept = KeyNotes.forReport();
+        shares.forEach(share -> kept.include(share.pipeline().kept));
+        list("merged with the backup, because nothing can empty their sets", kept);
         list("not deleted", undeleted);
         list("not restored", unrestored);
         return undeleted.isEmpty() && unrestored.isEmpty() && hasPatterns
@@ -229,7 +224,7 @@ public final class RestoreCommand implements Callable<Integer> {
         if (!problems.isEmpty()) {
             var err = spec.commandLine().getErr();
             err.println("not in force: " + problems.size() + " patterns of strong keys");
-            problems.stream().limit(SHOWN).forEach(each -> err.println("  " + each));
+            problems.stream().limit(KeyNotes.SHOWN).forEach(each -> err.println("  " + each));
         } else if (patterns.count() > 0) {
             say(
                     "restored %,d patterns of strong keys; fencing numbers since the backup will repeat",
@@ -241,9 +236,8 @@ public final class RestoreCommand implements Callable<Integer> {
     private void restoreKeys(BackupContents backup, List<Share> shares) throws IOException {
         var progress = progress();
         for (var share : shares) {
-            share.pipeline()
-                    .problems
-                    .putAll(backup.unfit(share.limits().transaction(), share.shard().owner()));
+            share.pipeline().problems =
+                    backup.unfit(share.limits().transaction(), share.shard().owner());
         }
         try {
             BackupFile.read(
@@ -263,13 +257,6 @@ public final class RestoreCommand implements Callable<Integer> {
         } finally {
             shares.forEach(share -> share.keys().close());
         }
-        for (var share : shares) {
-            var pipeline = share.pipeline();
-            for (var name : pipeline.incomplete) {
-                pipeline.problems.putIfAbsent(
-                        name, "it lacks the elements that its set_2p has removed for ever");
-            }
-        }
     }
 
     private static void repeatRefused(BackupContents backup, Share share, Progress progress)
@@ -284,7 +271,7 @@ public final class RestoreCommand implements Callable<Integer> {
         BackupFile.read(
                 backup.file,
                 entry -> {
-                    if (names.contains(entry.name())) {
+                    if (names.has(entry.name())) {
                         share.keys().restore(entry);
                         done.addAndGet(entry.size());
                     }
@@ -311,22 +298,17 @@ public final class RestoreCommand implements Callable<Integer> {
         spec.commandLine().getOut().println(String.format(Locale.ROOT, format, values));
     }
 
-    private static List<String> takeProblems(List<Share> shares) {
-        var problems = new LinkedHashMap<BackupFile.Name, String>();
-        for (var share : shares) {
-            problems.putAll(share.pipeline().problems);
-            share.pipeline().problems.clear();
-        }
-        return problems.entrySet().stream()
-                .map(each -> each.getKey() + ": " + each.getValue())
-                .toList();
+    private static KeyNotes takeProblems(List<Share> shares) {
+        var problems = KeyNotes.forReport();
+        shares.forEach(share -> share.pipeline().moveProblemsTo(problems));
+        return problems;
     }
 
-    private void list(String heading, Collection<?> keys) {
+    private void list(String heading, KeyNotes keys) {
         if (!keys.isEmpty()) {
             var err = spec.commandLine().getErr();
             err.println(heading + ": " + keys.size() + " keys");
-            keys.stream().limit(SHOWN).forEach(each -> err.println("  " + each));
+            keys.examples().forEach(each -> err.println("  " + each));
         }
     }
 }

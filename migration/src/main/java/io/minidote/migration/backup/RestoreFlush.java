@@ -22,9 +22,9 @@ record RestoreFlush(
     ///
     /// @throws CommandFailed if a part of the restore would fail
     void check(NeededRoom size) throws IOException, InterruptedException {
-        var unfit = backup.unfit(limits.transaction(), shard).entrySet().stream().findFirst();
-        if (unfit.isPresent()) {
-            throw BackupFile.refused(unfit.get().getKey() + ": " + unfit.get().getValue());
+        var unfit = backup.unfit(limits.transaction(), shard);
+        if (!unfit.isEmpty()) {
+            throw BackupFile.refused(unfit.examples().getFirst());
         }
         checkQuorum();
         var reachable = checkRoom(size);
@@ -122,6 +122,7 @@ record RestoreFlush(
                 absent.values().stream()
                         .map(BigInteger::new)
                         .reduce(BigInteger.ZERO, BigInteger::add);
+        // This also builds the list for the deletion, while a failure is still harmless.
         var wanted = backup.boundedValue(present.name()).orElse(BigInteger.ZERO);
         if (least.compareTo(wanted) > 0) {
             throw BackupFile.refused(

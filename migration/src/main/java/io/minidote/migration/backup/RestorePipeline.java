@@ -12,11 +12,8 @@ import io.minidote.replica.RefusalCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 
 /// Sends the requests of a restore ahead of their replies, and repeats those that can still
@@ -45,13 +42,13 @@ final class RestorePipeline {
     private record Refused(Sent request, String why, boolean isOverload) {}
 
     /// The keys that did not get their data, each with the reason.
-    final Map<BackupFile.Name, String> problems = new LinkedHashMap<>();
+    KeyNotes problems = new KeyNotes();
 
     /// The keys with a set that could not be emptied.
-    final Set<BackupFile.Name> kept = new LinkedHashSet<>();
+    final KeyNotes kept = KeyNotes.forReport();
 
     /// The keys with a set that refused some elements.
-    final Set<BackupFile.Name> incomplete = new LinkedHashSet<>();
+    private final KeyNotes incomplete = new KeyNotes();
 
     private final RespConnection connection;
     private final Capacity limits;
@@ -59,8 +56,8 @@ final class RestorePipeline {
     private final Window<Sent> window;
     private final List<Refused> again = new ArrayList<>();
 
-    /// The keys among the [#problems] that have met an [Overload].
-    private final Set<BackupFile.Name> interrupted = new LinkedHashSet<>();
+    /// The keys that did not get their data because of an [Overload].
+    private KeyNotes interrupted = new KeyNotes();
 
     /// Whether each request is finished before the next, so that any can be repeated.
     private boolean isStepwise;
@@ -88,12 +85,28 @@ final class RestorePipeline {
         }
     }
 
-    /// Removes the [#interrupted] keys from the [#problems], and returns them. They must be sent
-    /// from their start, because later portions may have overtaken the refused one.
-    Set<BackupFile.Name> beginRepetition() {
-        interrupted.retainAll(problems.keySet());
-        var names = Set.copyOf(interrupted);
-        problems.keySet().removeAll(names);
+    boolean hasFailed(BackupFile.Name name) {
+        return problems.has(name) || interrupted.has(name);
+    }
+
+    /// Ends the deletion or the import, and reports all keys at which it has failed.
+    void moveProblemsTo(KeyNotes report) {
+        report.include(problems);
+        report.include(interrupted);
+        incomplete.forEach((name, why) -> {
+            if (!hasFailed(name)) {
+                report.add(name, why);
+            }
+        });
+        problems = new KeyNotes();
+        interrupted = new KeyNotes();
+    }
+
+    /// Takes the [#interrupted] keys. They must be sent from their start, because later portions
+    /// may have overtaken the refused one.
+    KeyNotes beginRepetition() {
+        var names = interrupted;
+        interrupted = new KeyNotes();
         isStepwise = true;
         return names;
     }
@@ -107,7 +120,7 @@ final class RestorePipeline {
         window.add(request, request.words().stream().mapToLong(String::length).sum());
     }
 
-    /// Waits until each request has succeeded or is among the [#problems].
+    /// Waits until each request has succeeded or has failed for good.
     void finish() throws IOException {
         window.drain();
         again.stream()
@@ -146,8 +159,8 @@ final class RestorePipeline {
 
     private void giveUp(Refused refused) {
         var name = refused.request().name();
-        if (problems.putIfAbsent(name, refused.why()) == null && refused.isOverload()) {
-            interrupted.add(name);
+        if (!hasFailed(name)) {
+            (refused.isOverload() ? interrupted : problems).add(name, refused.why());
         }
     }
 
@@ -195,9 +208,11 @@ final class RestorePipeline {
                             ExitCode.FAILED,
                             "stopped at %s: %s. Mend that, and restore it again"
                                     .formatted(request.name(), error));
-            case Reply.Text(var status) when status.equals("KEPT") -> kept.add(request.name());
+            case Reply.Text(var status) when status.equals("KEPT") -> kept.add(request.name(), "");
             case Reply.Text(var status) when status.equals("INCOMPLETE") ->
-                    incomplete.add(request.name());
+                    incomplete.add(
+                            request.name(),
+                            "it lacks the elements that its set_2p has removed for ever");
             default -> {}
         }
     }

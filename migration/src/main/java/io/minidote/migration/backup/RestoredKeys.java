@@ -26,7 +26,7 @@ final class RestoredKeys implements AutoCloseable {
     }
 
     void restore(BackupFile.Entry entry) throws IOException {
-        if (pipeline.problems.containsKey(entry.name())) {
+        if (pipeline.hasFailed(entry.name())) {
             return;
         }
         if (limits.equals(Capacity.UNKNOWN)) {
@@ -49,14 +49,14 @@ final class RestoredKeys implements AutoCloseable {
             send(entry.with(portion));
         }
         for (var piece : concurrent) {
-            if (!pipeline.problems.containsKey(entry.name())) {
+            if (!pipeline.hasFailed(entry.name())) {
                 assignConcurrently(entry, piece.singles());
             }
         }
     }
 
     private void send(BackupFile.Entry entry) throws IOException {
-        if (!pipeline.problems.containsKey(entry.name())) {
+        if (!pipeline.hasFailed(entry.name())) {
             pipeline.send(entry.name(), request(entry), !entry.continues());
             if (entry.isPortion() && !entry.continues()) {
                 pipeline.finish(); // the other portions must not be added to the old content

@@ -42,10 +42,13 @@ class RestorePipelineTest {
             var name = new BackupFile.Name("0", "list");
             var pipeline = new RestorePipeline(node.connection, Capacity.USUAL, node.progress);
             sendPortions(pipeline, name);
-            assertThat(pipeline.beginRepetition()).containsExactly(name);
+            assertThat(pipeline.beginRepetition().examples())
+                    .singleElement()
+                    .asString()
+                    .startsWith(name.toString());
             sendPortions(pipeline, name);
 
-            assertThat(pipeline.problems).isEmpty();
+            assertThat(pipeline.hasFailed(name)).isFalse();
             assertThat(String.join("", node.received("[a-c]"))).isEqualTo("aabc" + "abbc");
             assertThat(node.notes.toString()).contains("waiting for the node");
         }
