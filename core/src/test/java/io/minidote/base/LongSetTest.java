@@ -37,16 +37,16 @@ class LongSetTest {
         }
     }
 
-    /// In the order of the places, this copy takes more than a minute.
+    /// In the order of the places, this density makes the copy quadratic.
     @Test
     @Timeout(15)
     void aCopyOfADenseSetTakesLinearTime() {
         var set = new LongSet();
-        new Random(1).longs(3_100_000).forEach(set::add);
+        new Random(1).longs(2_400_000).forEach(set::add);
         var copy = new LongSet();
 
         copy.addAll(set);
 
-        assertThat(copy.size()).isEqualTo(3_100_000);
+        assertThat(copy.size()).isEqualTo(2_400_000);
     }
 }
