@@ -146,7 +146,19 @@ public final class LoadSize {
     }
 
     private <S extends Crdt<S, O, E>, O, E> void put(Key<S, O, E> key) {
-        batch.put(key, state(key).stabilize(VectorClock.upTo(next)));
+        batch.put(
+                new Key<>(key.bucket(), scattered(key.key()), key.type()),
+                state(key).stabilize(VectorClock.upTo(next)));
+    }
+
+    /// Another name of the same length. A node writes its keys in the order of their places, so
+    /// those of one batch would crowd into a few slots of a table, which takes quadratic time.
+    private static Bytes scattered(Bytes key) {
+        var bytes = key.toArray();
+        if (bytes.length > 0) {
+            bytes[bytes.length - 1] ^= 1;
+        }
+        return Bytes.owning(bytes);
     }
 
     private void endKey() {

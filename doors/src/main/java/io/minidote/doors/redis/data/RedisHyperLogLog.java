@@ -3,8 +3,8 @@ package io.minidote.doors.redis.data;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Registers;
 import io.minidote.crdt.registers.Ranks;
-import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /// Reads the string in which Redis keeps a HyperLogLog. Its registers have the same meaning here,
@@ -25,35 +25,37 @@ public final class RedisHyperLogLog {
         if (text.length() < HEADER || !text.slice(0, MAGIC.length()).equals(MAGIC)) {
             return Optional.empty();
         }
-        var ranks = new int[Registers.COUNT];
+        var found = IntStream.builder();
         var encoding = text.at(MAGIC.length());
         var isComplete =
-                encoding == 0 ? readDense(text, ranks) : encoding == 1 && readSparse(text, ranks);
-        var claims =
-                IntStream.range(0, ranks.length)
-                        .filter(register -> ranks[register] > 0)
-                        .map(register -> Ranks.claim(register, ranks[register]))
-                        .toArray();
+                encoding == 0 ? readDense(text, found) : encoding == 1 && readSparse(text, found);
+        var claims = found.build().toArray();
         return isComplete && IntStream.of(claims).allMatch(Ranks::isClaim)
                 ? Optional.of(Registers.of(IntStream.of(claims)))
                 : Optional.empty();
     }
 
     /// Six bits for each register, the lowest bit first.
-    private static boolean readDense(Bytes text, int[] ranks) {
-        if (text.length() != HEADER + ranks.length * RANK_BITS / Byte.SIZE) {
+    private static boolean readDense(Bytes text, IntConsumer claims) {
+        if (text.length() != HEADER + Registers.COUNT * RANK_BITS / Byte.SIZE) {
             return false;
         }
-        for (var bit = 0; bit < ranks.length * RANK_BITS; bit++) {
-            var value = (text.at(HEADER + bit / Byte.SIZE) >> (bit % Byte.SIZE)) & 1;
-            ranks[bit / RANK_BITS] |= value << (bit % RANK_BITS);
+        for (var register = 0; register < Registers.COUNT; register++) {
+            var rank = 0;
+            for (var i = 0; i < RANK_BITS; i++) {
+                var bit = register * RANK_BITS + i;
+                rank |= ((text.at(HEADER + bit / Byte.SIZE) >> (bit % Byte.SIZE)) & 1) << i;
+            }
+            if (rank > 0) {
+                claims.accept(Ranks.claim(register, rank));
+            }
         }
         return true;
     }
 
     /// Runs of equal ranks. `00nnnnnn` and `01nnnnnn nnnnnnnn` are n + 1 empty registers.
     /// `1rrrrrnn` is n + 1 registers with the rank r + 1.
-    private static boolean readSparse(Bytes text, int[] ranks) {
+    private static boolean readSparse(Bytes text, IntConsumer claims) {
         var register = 0;
         var at = HEADER;
         while (at < text.length()) {
@@ -65,13 +67,14 @@ public final class RedisHyperLogLog {
                 }
                 n = (n << 8) | (text.at(at++) & 0xff);
             }
-            if (register + n >= ranks.length) {
+            if (register + n >= Registers.COUNT) {
                 return false;
             }
-            Arrays.fill(
-                    ranks, register, register + n + 1, code < 0x80 ? 0 : ((code >> 2) & 31) + 1);
+            for (var i = 0; code >= 0x80 && i <= n; i++) {
+                claims.accept(Ranks.claim(register + i, ((code >> 2) & 31) + 1));
+            }
             register += n + 1;
         }
-        return register == ranks.length;
+        return register == Registers.COUNT;
     }
 }
