@@ -201,7 +201,7 @@ final class RightsHandler {
     /// Hands over the next rights of this replica, which is leaving.
     RightsSweep.Result leave() {
         if (departure == null) {
-            departure = new RightsSweep(Set.of(context.self), context, writer);
+            departure = new RightsSweep(new TreeSet<>(List.of(context.self)), context, writer);
         }
         var result = RightsSweep.Result.MORE;
         for (var i = 0; i < LEAVING_STEPS && result == RightsSweep.Result.MORE; i++) {
