@@ -7,7 +7,6 @@ import io.minidote.doors.redis.backup.Portion;
 import io.minidote.doors.users.Users;
 import io.minidote.limit.Limit;
 import io.minidote.migration.load.OutputFile;
-import io.minidote.shard.Slots;
 import io.minidote.state.Location;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -41,7 +40,7 @@ public final class BackupFile {
 
     public record Name(String bucket, String key) {
 
-        /// [Slots#NONE] for the data that each shard has for itself, such as functions and users.
+        /// `Slots.NONE` for the data that each shard has for itself, such as functions and users.
         int slot() {
             return Limit.routingSlot(new Location(BackupFile.bytes(bucket), BackupFile.bytes(key)));
         }
