@@ -267,6 +267,42 @@ class BackupTest {
     }
 
     @Test
+    void usersAndPatternsFollowDataThatEndsInTheMargin() throws IOException {
+        for (var i = 0; i < 22; i++) {
+            atA.call("SET", "large" + i, "x".repeat(100_000)).orFail();
+        }
+        atA.call("ACL", "SETUSER", "saved", "on").orFail();
+        atA.call("MINIDOTE.ADMIN", "strong", "add", "lock:*").orFail();
+        var file = folder.resolve("full.backup").toString();
+        assertThat(run(a, "backup", "--users", file).exitCode()).isZero();
+        atB.call("CONFIG", "SET", "maxmemory", "2mb").orFail();
+
+        atB.call("ACL", "SETUSER", "old").orFail();
+
+        var restored = run(b, "restore", "--flush", "--users", file);
+
+        assertThat(restored.exitCode()).as(restored.err()).isZero();
+        assertThat(atB.call("SET", "more", "x")).matches(it -> it.failsWith("OOM"));
+        assertThat(atB.call("ACL", "USERS").texts()).containsExactly("default", "saved");
+        assertThat(atB.call("MINIDOTE.ADMIN", "strong", "list").text()).contains("lock:*");
+    }
+
+    @Test
+    void anImportThatEndsInTheMarginCanBeSwitched() throws IOException {
+        atA.call("MINIDOTE.INGEST", "APPLY", "", "next", "-1", "").orFail();
+        atA.call("SET", "large", "x".repeat(2_100_000)).orFail();
+        atA.call("CONFIG", "SET", "maxmemory", "2mb").orFail();
+        assertThat(atA.call("SET", "more", "x")).matches(it -> it.failsWith("OOM"));
+
+        for (var note : List.of("REQUEST", "REPORT", "FORMER")) {
+            assertThat(atA.call("MINIDOTE.INGEST", "NOTE", note, "text").orFail().text())
+                    .isEqualTo("text");
+        }
+        atA.call("MINIDOTE.INGEST", "TAKE").orFail();
+        atA.call("MINIDOTE.INGEST", "END").orFail();
+    }
+
+    @Test
     void nothingIsDeletedForAUserThatMayNotImport() throws IOException {
         var file = folder.resolve("all.backup");
         assertThat(run(a, "backup", file.toString()).exitCode()).isZero();

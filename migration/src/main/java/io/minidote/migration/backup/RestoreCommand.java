@@ -2,6 +2,7 @@ package io.minidote.migration.backup;
 
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
+import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
@@ -190,10 +191,20 @@ public final class RestoreCommand implements Callable<Integer> {
         restoreKeys(backup, shares);
         var unrestored = takeProblems(shares);
         say("restored %,d keys", sent - unrestored.size());
+        var kept = KeyNotes.forReport();
+        shares.forEach(share -> kept.include(share.pipeline().kept));
+        list("merged with the backup, because nothing can empty their sets", kept);
+        list("not deleted", undeleted);
+        list("not restored", unrestored);
         var hasPatterns = restorePatterns(backup.patterns, shares);
         for (var share : shares) {
             for (var request : share.userRequests()) {
-                share.shard().connection().call(request).orFail();
+                if (share.shard().connection().call(request) instanceof Reply.Failure(var error)) {
+                    throw new CommandFailed(
+                            ExitCode.FAILED,
+                            "the restore of the users has stopped at %s: %s"
+                                    .formatted(BackupFile.bytes(request.get(2)).text(), error));
+                }
             }
         }
         if (users) {
@@ -201,11 +212,6 @@ public final class RestoreCommand implements Callable<Integer> {
         } else if (backup.users.count() > 0) {
             say("the backup also has %,d users, which --users restores", backup.users.count());
         }
-        var kept = KeyNotes.forReport();
-        shares.forEach(share -> kept.include(share.pipeline().kept));
-        list("merged with the backup, because nothing can empty their sets", kept);
-        list("not deleted", undeleted);
-        list("not restored", unrestored);
         return undeleted.isEmpty() && unrestored.isEmpty() && hasPatterns
                 ? ExitCode.OK
                 : ExitCode.FAILED;
