@@ -37,7 +37,7 @@ final class RightsSweep {
 
     private static final int NAME_BYTES = 256;
 
-    private static final int KEYS_PER_WALK = 64;
+    private static final int KEYS_PER_WALK = 4;
 
     final Set<ReplicaId> holders;
     private final ReplicaContext context;
@@ -49,6 +49,7 @@ final class RightsSweep {
     private int bucket;
     private long place = PersistentMap.START;
     private boolean passHasFound;
+    private boolean wasRefused;
 
     /// The changes since the last [Result#HANDED].
     private int changesInRound;
@@ -97,6 +98,12 @@ final class RightsSweep {
     }
 
     private Result end(Result result) {
+        if (result == Result.REFUSED && !wasRefused) {
+            wasRefused = true;
+            context.note(
+                    "there is no room to hand over the rights of %s: check memory.max and the disk"
+                            .formatted(holders));
+        }
         changesInRound = 0;
         return result;
     }
@@ -120,7 +127,7 @@ final class RightsSweep {
                         changes.add(
                                 new Change<>(
                                         new Key<>(bucketName, key, BoundedCounter.TYPE), share));
-                        work += CHANGE;
+                        work += CHANGE + key.length() / NAME_BYTES;
                     }
                 }
             }

@@ -21,6 +21,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.Location;
+import io.minidote.state.MemoryLimit;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -301,7 +302,6 @@ class RightsHandlerTest {
         var giver = leaves ? c : a;
         var remaining = new TreeSet<Long>();
         for (var i = 0; i < 200 && !remaining.contains(0L); i++) {
-
             remaining.add(
                     keys.stream().filter(key -> giver.view.read(key).spendable(C) > 0).count());
             assertThat(leaves && a.view.membership().isForgotten(C) && !remaining.contains(0L))
@@ -346,6 +346,46 @@ class RightsHandlerTest {
         cluster.settle();
         assertThat(rights(a)).isEqualTo(rights(A, 6L, B, 5L));
         assertThat(a.value(TICKETS)).isEqualTo(11L);
+    }
+
+    @Test
+    void aFullHeirNamesTheCauseOnceAndContinuesWithMoreMemory() {
+        var cluster = withoutC("a", "b", "c");
+        var a = cluster.machine("a");
+        cluster.memory.put("a", new MemoryLimit(1, 1 << 20));
+        a.restart();
+        cluster.settle();
+        destroyed(a, "c", false);
+        cluster.settle();
+        assertThat(rights(a)).isEqualTo(rights(C, 11L));
+        assertThat(a.notes).filteredOn(note -> note.contains("the rights of")).hasSize(1);
+
+        cluster.memory.clear();
+        a.restart();
+        cluster.settle();
+        assertThat(rights(a)).isEqualTo(rights(A, 6L, B, 5L));
+    }
+
+    @Test
+    void longNamesShortenTheStepsOfAnHeir() {
+        var cluster = Cluster.running("a", "b", "c");
+        var a = cluster.machine("a");
+        var keys =
+                IntStream.range(0, 20)
+                        .mapToObj(i -> Bytes.of(i + "n".repeat(100_000)))
+                        .map(name -> new Key<>(TICKETS.bucket(), name, BoundedCounter.TYPE))
+                        .toList();
+        keys.forEach(
+                key -> cluster.machine("c").update(new Change<>(key, new Operation.Increment(2))));
+        cluster.settle();
+        cluster.cutOff("c");
+        destroyed(a, "c", false);
+        var remaining = new TreeSet<Long>();
+        for (var i = 0; i < 1_000 && !remaining.contains(0L); i++) {
+            cluster.pass(20);
+            remaining.add(keys.stream().filter(key -> a.view.read(key).spendable(C) > 0).count());
+        }
+        assertThat(remaining).contains(0L).anyMatch(count -> count > 0 && count < keys.size());
     }
 
     /// All report it at the same time, and again, and restart in between, from log and from state.
