@@ -94,10 +94,12 @@ final class PauseTurns {
         }
     }
 
-    /// A replica that has just started needs its peers to catch up, unless it waits for a state
-    /// itself.
+    /// A replica that catches up needs its peers, and so do its clients. `start.catch-up` limits
+    /// that wait. A joining replica has no such limit, so it agrees while it fetches a state.
+
     private boolean yieldsTo(ReplicaId member) {
         return !context.hasEnded
+                && !(context.isCatchingUp && context.serves())
                 && (isWanted
                         ? goesFirst(member)
                         : !context.isCatchingUp || context.stateFetcher.isBusy());

@@ -12,11 +12,13 @@ import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
+import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.Digest;
 import io.minidote.state.MemoryLimit;
 import io.minidote.store.Layout;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.LongPredicate;
@@ -225,6 +227,28 @@ class InPlaceMergeTest extends TransferScenario {
         }
 
         assertThat(both).filteredOn(machine -> machine.paused.isPresent()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "b"})
+    void aMemberDoesNotPauseWhileTheOtherStillRefusesClientsAfterItsStart(String starting) {
+        begin(_ -> false);
+        for (var machine : List.of(a, b)) {
+            write(machine, 0, 30);
+            machine.prune();
+        }
+        cluster.machine(starting).restart();
+        cluster.machine(starting)
+                .step(
+                        new Input.CheckIdentity(Duration.ofSeconds(3)),
+                        new Input.CatchUp(FailoverSettings.USUAL));
+        healFor(0);
+        for (var i = 0; i < 600; i++) {
+            cluster.pass(100);
+            assertThat(List.of(a, b)).anyMatch(machine -> machine.replica.isReadable());
+        }
+        assertThat(a.replays).isNotEmpty();
+        assertBothHave(30);
     }
 
     @Test
