@@ -300,6 +300,29 @@ class FailoverTest extends RemovalScenario {
         assertThat(actions(a, Action.Admit.class).getLast().isBehind()).isFalse();
     }
 
+    @Test
+    void aTransferSoonAfterAStuckCatchUpIsReportedAtOnce() {
+        startBehind(FailoverSettings.USUAL);
+        pass(6_000);
+        assertThat(actions(a, Action.CatchUpExpired.class)).hasSize(1);
+        assertThat(actions(a, Action.Admit.class)).noneMatch(Action.Admit::isBehind);
+
+        cluster.chunkBytes = 10;
+                List.of(b, c).forEach(Cluster.Machine::prune);
+        var withoutUpdates = cluster.fate;
+        cluster.fate =
+                message ->
+                        message.content() instanceof PeerMessage.State state && state.index() > 0
+                                ? List.of()
+                                : withoutUpdates.apply(message);
+        pass(10_000);
+        assertThat(actions(a, Action.Admit.class)).anyMatch(Action.Admit::isBehind);
+
+        cluster.fate = List::of;
+        pass(10_000);
+        assertThat(actions(a, Action.Admit.class).getLast().isBehind()).isFalse();
+    }
+
     private static void disconnect(Cluster in, String one, String other) {
         in.cut(one, other);
         in.machine(one).step(new Input.Disconnected(other));

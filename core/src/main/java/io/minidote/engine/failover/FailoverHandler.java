@@ -206,10 +206,11 @@ public final class FailoverHandler {
         }
         switch (catchUp.step()) {
             case COMPLETE -> noteUnreachable();
-            case STUCK ->
-                    context.outbox.emit(
-                            new Action.CatchUpExpired(
-                                    "there is no progress; " + catchUp.progress()));
+            case STUCK -> {
+                context.outbox.emit(
+                        new Action.CatchUpExpired("there is no progress; " + catchUp.progress()));
+                longCatchUp.followTransferWithin(wanted.catchUp());
+            }
             case ADVANCING -> {
                 if (presence.now().isBefore(catchUp.began.plus(wanted.catchUp()))) {
                     return;

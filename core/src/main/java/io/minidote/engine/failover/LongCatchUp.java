@@ -17,6 +17,9 @@ final class LongCatchUp {
     /// The latest time without a state transfer.
     private Instant idle = Instant.EPOCH;
 
+    /// Until this time, a state transfer continues a catch-up that was stuck.
+    private Instant resumesUntil = Instant.MIN;
+
     LongCatchUp(ReplicaContext context, Presence presence, Supplier<CatchUpWait> waits) {
         this.context = context;
         this.presence = presence;
@@ -30,12 +33,18 @@ final class LongCatchUp {
 
     void follow(CatchUpWait wait) {
         current = wait;
+        resumesUntil = Instant.MIN;
+    }
+
+    void followTransferWithin(Duration time) {
+        resumesUntil = presence.now().plus(time);
     }
 
     void step(Duration longTransfer) {
         if (!context.stateFetcher.isAdvancing() || current != null || !context.serves()) {
             idle = presence.now();
-        } else if (!presence.now().isBefore(idle.plus(longTransfer))) {
+        } else if (presence.now().isBefore(resumesUntil)
+                || !presence.now().isBefore(idle.plus(longTransfer))) {
             follow(waits.get());
         }
         if (current != null && current.step() != CatchUpWait.State.ADVANCING) {
