@@ -34,6 +34,7 @@ abstract class BudgetScenario {
 
     @TempDir Path folder;
     NodeProcess node;
+    private String compilerOption = " -XX:TieredStopAtLevel=1";
 
     @BeforeEach
     void start() throws Exception {
@@ -41,12 +42,19 @@ abstract class BudgetScenario {
         node.awaitServing(PATIENCE);
     }
 
+    /// The optimising compiler pays in a test with millions of updates.
+    void restartWithOptimiser() throws Exception {
+        kill();
+        compilerOption = "";
+        start();
+    }
+
     NodePlace place(String name) throws IOException {
         var ports = FreePorts.find(2);
         return LocalCluster.place(folder, name, ports.get(0), ports.get(1));
     }
 
-    static NodeProcess start(NodePlace place, String... more) throws IOException {
+    NodeProcess start(NodePlace place, String... more) throws IOException {
         var settings =
                 new ArrayList<>(
                         List.of(
@@ -55,7 +63,7 @@ abstract class BudgetScenario {
                                 "--log-retention-bytes",
                                 "64 MiB"));
         settings.addAll(List.of(more));
-        var small = List.of("env", "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=512m -XX:TieredStopAtLevel=1");
+        var small = List.of("env", "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=512m" + compilerOption);
         return NodeProcess.start(place, new Surroundings(small), 1, settings);
     }
 
