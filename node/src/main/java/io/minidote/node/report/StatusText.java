@@ -216,7 +216,7 @@ public final class StatusText {
         if (memory.holdsBackPeers()) {
             facts.put(
                     "full",
-                    "no room for the updates of peers: remove data here, raise memory.max, or set maxmemory-policy. If the log says that a state does not fit beside the data, run minidote rebuild here");
+                    "no room for the updates of peers: remove data here, raise memory.max, or set maxmemory-policy");
         }
         facts.put(
                 "log",
