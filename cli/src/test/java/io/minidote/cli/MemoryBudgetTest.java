@@ -172,7 +172,6 @@ class MemoryBudgetTest extends BudgetScenario {
     @Test
     void oneSetOfShortMembersThatFillsTheNodeOpensAgain() throws Exception {
         restartWithOptimiser();
-
         // Members in the order of their places are added quickly. The last ones leave much garbage.
         var ordered =
                 LongStream.range(0, 6_400_000)

@@ -96,7 +96,6 @@ final class PauseTurns {
 
     /// A replica that catches up needs its peers, and so do its clients. `start.catch-up` limits
     /// that wait. A joining replica has no such limit, so it agrees while it fetches a state.
-
     private boolean yieldsTo(ReplicaId member) {
         return !context.hasEnded
                 && !(context.isCatchingUp && context.serves())

@@ -55,7 +55,6 @@ public final class ImportBatch {
         public void put(Writing writing, Bytes value) {
             if (!get(writing).equals(value)) {
                 writing.conditions().markAsLoad();
-
                 var _ =
                         writing.update(
                                 key,
