@@ -308,7 +308,7 @@ class FailoverTest extends RemovalScenario {
         assertThat(actions(a, Action.Admit.class)).noneMatch(Action.Admit::isBehind);
 
         cluster.chunkBytes = 10;
-                List.of(b, c).forEach(Cluster.Machine::prune);
+        List.of(b, c).forEach(Cluster.Machine::prune);
         var withoutUpdates = cluster.fate;
         cluster.fate =
                 message ->
