@@ -16,7 +16,8 @@ public final class RequestConditions implements Writing.Conditions {
     private final TransactionBuilder request;
     boolean holdsExpiry = true;
     boolean forbidsEviction;
-    boolean isLoad;
+    boolean allowsMargin;
+    private boolean isLoad;
 
     RequestConditions(TransactionBuilder request) {
         this.request = request;
@@ -37,7 +38,13 @@ public final class RequestConditions implements Writing.Conditions {
     }
 
     @Override
+    public void allowMargin() {
+        allowsMargin = true;
+    }
+
+    @Override
     public void markAsLoad() {
+        allowMargin();
         isLoad = true;
     }
 

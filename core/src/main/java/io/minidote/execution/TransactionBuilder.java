@@ -252,8 +252,12 @@ public final class TransactionBuilder implements Writing {
         return conditions == null || !conditions.forbidsEviction;
     }
 
+    public boolean mayUseMargin() {
+        return conditions != null && conditions.allowsMargin;
+    }
+
     public boolean isLoad() {
-        return conditions != null && conditions.isLoad;
+        return conditions != null && conditions.isLoad();
     }
 
     // --- changing

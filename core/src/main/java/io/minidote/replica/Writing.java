@@ -82,6 +82,10 @@ public interface Writing {
 
         /// Gives the request the [margin][io.minidote.state.MemoryLimit#loadMargin] of restores and
         /// imports.
+        default void allowMargin() {}
+
+        /// Marks the request as data of a restore or an import, and [allows the
+        /// margin][#allowMargin].
         default void markAsLoad() {}
 
         default boolean isLoad() {

@@ -137,7 +137,7 @@ public final class Evictor {
         var after = weight() + growth;
         return growth <= 0
                 || after <= limit()
-                || request.isLoad()
+                || request.mayUseMargin()
                         && !eviction.isOn()
                         && after <= limit() + MemoryLimit.loadMargin(limit(), memory.reserve())
                 || isEvicting

@@ -241,7 +241,7 @@ public final class Users implements AutoCloseable {
     }
 
     private static void assign(Writing writing, Bytes name, Bytes value) {
-        writing.conditions().markAsLoad(); // a restore writes the users after the data
+        writing.conditions().allowMargin(); // a restore writes the users after the data
         var _ = writing.update(key(name), new Operation.Assign(value));
     }
 

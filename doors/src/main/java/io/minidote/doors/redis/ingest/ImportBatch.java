@@ -54,7 +54,7 @@ public final class ImportBatch {
 
         public void put(Writing writing, Bytes value) {
             if (!get(writing).equals(value)) {
-                writing.conditions().markAsLoad();
+                writing.conditions().allowMargin();
                 var _ =
                         writing.update(
                                 key,

@@ -184,7 +184,7 @@ public final class Ingest {
     /// a TAKE still finds its own id, and assigns it again.
     private static Answer take(Writing writing, Request request) {
         if (POSITION.get(writing).length() > 0) {
-            writing.conditions().markAsLoad();
+            writing.conditions().allowMargin();
             var _ =
                     writing.update(
                             REPLICA.key(),
