@@ -63,7 +63,7 @@ public final class KeyDocument {
             out.writeLong(Double.doubleToLongBits(source.score()));
             for (var attribute : definition.attributes()) {
                 if (definition.isJson()) {
-                    var matches = source.select(attribute.path());
+                    var matches = source.select(attribute.path(), MOST_VALUES + 1);
                     out.writeVarint(matches.size());
                     matches.forEach(match -> out.writeLong(hash(match.value(), seed)));
                 } else {
@@ -139,7 +139,7 @@ public final class KeyDocument {
     }
 
     private void add(Attribute attribute) {
-        var matches = source.select(attribute.path());
+        var matches = source.select(attribute.path(), MOST_VALUES + 1);
         var stored = definition.isJson() ? null : source.field(attribute.identifier());
         if (stored == null && matches.isEmpty()) {
             if (attribute.has(Attribute.Flag.INDEXMISSING)) {
@@ -226,6 +226,9 @@ public final class KeyDocument {
     }
 
     private List<Bytes> scalars(Attribute attribute, List<Match> matches) {
+        if (matches.size() > MOST_VALUES) {
+            throw tooManyValues();
+        }
         var values = new ArrayList<Bytes>();
         for (var match : matches) {
             if (match.value().kind() == JsonValue.Kind.ARRAY) {

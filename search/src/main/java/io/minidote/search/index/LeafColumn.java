@@ -111,7 +111,7 @@ final class LeafColumn {
             }
             return numbers.docValueCount() == 1
                     ? Value.of(NumericUtils.sortableLongToDouble(numbers.nextValue()))
-                    : source.get().read(column);
+                    : source.get().read(column, budget::reserve);
         }
         var ordinal = values.ordValue();
         var value = ordinal < cache.length ? cache[ordinal] : null;
@@ -122,7 +122,7 @@ final class LeafColumn {
                 cache[ordinal] = value;
             }
         }
-        return value != null ? value : source.get().read(column);
+        return value != null ? value : source.get().read(column, budget::reserve);
     }
 
     /// Null if only the document has the value.

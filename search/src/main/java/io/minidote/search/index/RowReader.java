@@ -61,7 +61,7 @@ final class RowReader {
             var stored = values[i];
             var value =
                     stored == null
-                            ? source().read(column)
+                            ? source().read(column, budget::reserve)
                             : stored.read(hit.document(), currentSource);
             if (value == null) {
                 row.fields().remove(column.name());

@@ -137,7 +137,7 @@ public final class Searcher {
         }
         var column = Column.sorted(field);
         return hit -> {
-            var value = source(hit.key()).read(column);
+            var value = source(hit.key()).read(column, budget::reserve);
             return value instanceof Value.Null ? null : value;
         };
     }
@@ -303,7 +303,7 @@ public final class Searcher {
             var held = new long[1];
             for (var column : projection.columns()) {
                 var distance = row.fields().get(column.identifier());
-                var value = distance != null ? distance : source.read(column);
+                var value = distance != null ? distance : source.read(column, budget::reserve);
                 budget.step();
                 if (value != null) {
                     fields.put(column.name(), value);
@@ -312,13 +312,15 @@ public final class Searcher {
                 }
             }
             if (projection.loadsAll()) {
-                source.readAll((name, value) -> {
-                    var weight = MemoryBudget.ELEMENT + name.length() + value.weight();
-                    budget.step();
-                    budget.hold(weight);
-                    held[0] += weight;
-                    fields.putIfAbsent(name, value);
-                });
+                source.readAll(
+                        budget::reserve,
+                        (name, value) -> {
+                            var weight = MemoryBudget.ELEMENT + name.length() + value.weight();
+                            budget.step();
+                            budget.hold(weight);
+                            held[0] += weight;
+                            fields.putIfAbsent(name, value);
+                        });
             }
             budget.hold(-held[0]);
         }

@@ -91,6 +91,12 @@ public final class SearchBudget implements AutoCloseable {
         }
     }
 
+    /// Precedes a copy whose owner will [hold][#hold] it.
+    public void reserve(long bytes) {
+        hold(bytes);
+        hold(-bytes);
+    }
+
     /// Whether a cache of this size is small beside the free memory.
     public boolean hasPlenty(long cached) {
         return 4 * cached < memory.limit() - memory.held();

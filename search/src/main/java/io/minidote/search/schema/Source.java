@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The hash or JSON document at one key of a view.
@@ -138,20 +139,25 @@ public final class Source {
         return value.exists() ? value.value() : null;
     }
 
+    /// The first `most` matches.
+    ///
     /// @throws SearchException if the path takes too long
-    public List<Match> select(@Nullable JsonPath path) {
+    public List<Match> select(@Nullable JsonPath path, int most) {
         try {
-            return root == null || path == null ? List.of() : path.select(root, new Budget());
+            return root == null || path == null ? List.of() : path.select(root, new Budget(), most);
         } catch (DocumentError tooLong) {
             throw SearchException.invalid("%s", tooLong.why());
         }
     }
 
     /// Null if the document lacks it. Of several matches of a path, the first counts.
-    public @Nullable Value read(Column column) {
+    ///
+    /// @param room gets the length of a JSON value before its copy
+    public @Nullable Value read(Column column, LongConsumer room) {
         if (definition.isJson()) {
-            var matches = select(column.path());
+            var matches = select(column.path(), 1);
             if (!matches.isEmpty()) {
+                room.accept(matches.getFirst().value().length());
                 return Value.of(matches.getFirst().value());
             }
         }
@@ -163,8 +169,9 @@ public final class Source {
     }
 
     /// Passes all fields of a hash, or a whole JSON document as `$`.
-    public void readAll(BiConsumer<Bytes, Value> action) {
+    public void readAll(LongConsumer room, BiConsumer<Bytes, Value> action) {
         if (root != null) {
+            room.accept(root.length());
             action.accept(ROOT, new Value.Text(root.text()));
         } else {
             hash.forEach(
@@ -195,6 +202,6 @@ public final class Source {
     private Optional<Value> option(@Nullable Bytes field) {
         return field == null
                 ? Optional.empty()
-                : Optional.ofNullable(read(Column.of(definition, field, field)));
+                : Optional.ofNullable(read(Column.of(definition, field, field), _ -> {}));
     }
 }

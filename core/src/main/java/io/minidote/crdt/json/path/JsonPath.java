@@ -90,9 +90,15 @@ public final class JsonPath {
     ///
     /// @throws DocumentError if the budget is used up
     public List<Match> select(JsonValue root, Budget budget) {
+        return select(root, budget, Integer.MAX_VALUE);
+    }
+
+    /// Stops after `most` matches.
+    public List<Match> select(JsonValue root, Budget budget, int most) {
         budget.allow(root.length());
         if (!isSingle()) {
-            return new Search(root, budget).select(selectors, new Match(JsonPlace.ROOT, root));
+            return new Search(root, budget)
+                    .select(selectors, new Match(JsonPlace.ROOT, root), most);
         }
         var match = follow(root, selectors.size());
         return match == null ? List.of() : List.of(match);

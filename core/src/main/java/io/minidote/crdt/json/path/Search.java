@@ -15,7 +15,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Applies selectors to one document, within a budget.
@@ -24,10 +24,14 @@ final class Search {
     /// Larger containers have an index, so that a lookup does not read their text.
     private static final int LONGEST_SCAN = 64 << 10;
 
-    /// The steps that a match counts for. It holds memory until the reply is written.
+    /// The steps that a match counts for.
     private static final int PER_MATCH = 4;
 
     private static final int MOST_EXPRESSIONS = 16;
+
+    /// The deepest value needs three nested calls for each level. Only a filter that starts at the
+    /// root again can need more.
+    private static final int DEEPEST = 512;
 
     private final JsonValue root;
     private final Budget budget;
@@ -37,63 +41,89 @@ final class Search {
 
     private final Map<Bytes, Optional<Regex>> expressions = new HashMap<>();
 
+    private int depth;
+
     Search(JsonValue root, Budget budget) {
         this.root = root;
         this.budget = budget;
     }
 
-    /// Works level by level, so that the length of a path does not deepen the stack.
-    List<Match> select(List<Selector> selectors, Match start) {
-        List<Match> matches = List.of(start);
-        for (var i = 0; i < selectors.size() && !matches.isEmpty(); i++) {
-            var next = new ArrayList<Match>();
-            for (var match : matches) {
-                apply(selectors.get(i), match, next);
-            }
-            matches = next;
+    /// Takes matches.
+    private interface Sink {
+        /// Returns whether the search continues. The methods that call a sink return the same.
+        boolean take(Match match);
+    }
+
+    /// The first `most` matches. The search goes depth first, so it holds no other values.
+    List<Match> select(List<Selector> selectors, Match start, int most) {
+        var matches = new ArrayList<Match>();
+        Sink sink =
+                match -> {
+                    matches.add(match);
+                    budget.hold(matches.size());
+                    return matches.size() < most;
+                };
+        for (var i = selectors.size() - 1; i >= 0; i--) {
+            var selector = selectors.get(i);
+            var rest = sink;
+            sink = match -> apply(selector, match, rest);
         }
+        sink.take(start);
         return matches;
     }
 
-    private void apply(Selector selector, Match from, List<Match> found) {
+    private boolean apply(Selector selector, Match from, Sink found) {
         budget.spend(1);
         if (!from.value().kind().isContainer()) {
-            return;
+            return true;
         }
-        switch (selector) {
-            case Selector.Names(var names) -> {
-                for (var name : names) {
-                    lookUp(from.value());
-                    add(member(from, name), found);
-                }
-            }
-            case Selector.Indexes(var indexes) -> {
-                for (var index : indexes) {
-                    lookUp(from.value());
-                    add(element(from, index), found);
-                }
-            }
-            case Selector.Slice slice -> slice(slice, from, found);
-            case Selector.Children _ -> children(from, Integer.MAX_VALUE, each -> add(each, found));
-            case Selector.Descent _ -> descend(from, found);
-            case Selector.Filter(var condition) ->
-                    children(
-                            from,
-                            Integer.MAX_VALUE,
-                            each -> add(holds(condition, each.value()) ? each : null, found));
+        enter();
+        var continues =
+                switch (selector) {
+                    case Selector.Names(var names) -> lookUpAll(names, Search::member, from, found);
+                    case Selector.Indexes(var indexes) ->
+                            lookUpAll(indexes, Search::element, from, found);
+                    case Selector.Slice slice -> slice(slice, from, found);
+                    case Selector.Children _ ->
+                            children(from, Integer.MAX_VALUE, each -> add(each, found));
+                    case Selector.Descent _ -> descend(from, found);
+                    case Selector.Filter(var condition) ->
+                            children(
+                                    from,
+                                    Integer.MAX_VALUE,
+                                    each -> !holds(condition, each.value()) || add(each, found));
+                };
+        depth--;
+        return continues;
+    }
+
+    private void enter() {
+        if (++depth > DEEPEST) {
+            throw new DocumentError("the filters of the path nest too deeply in this document");
         }
+    }
+
+    private <T> boolean lookUpAll(
+            List<T> keys, BiFunction<Match, T, @Nullable Match> child, Match from, Sink found) {
+        for (var key : keys) {
+            lookUp(from.value());
+            if (!add(child.apply(from, key), found)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private void lookUp(JsonValue container) {
         budget.read(Math.min(container.length(), LONGEST_SCAN));
     }
 
-    private void add(@Nullable Match match, List<Match> found) {
-        if (match != null) {
-            budget.spend(PER_MATCH);
-            found.add(match);
-            budget.hold(found.size());
+    private boolean add(@Nullable Match match, Sink found) {
+        if (match == null) {
+            return true;
         }
+        budget.spend(PER_MATCH);
+        return found.take(match);
     }
 
     static @Nullable Match member(Match object, Bytes name) {
@@ -108,9 +138,9 @@ final class Search {
         return value == null ? null : new Match(array.place().element(at), value);
     }
 
-    private void slice(Selector.Slice slice, Match from, List<Match> found) {
+    private boolean slice(Selector.Slice slice, Match from, Sink found) {
         if (from.value().kind() != Kind.ARRAY) {
-            return;
+            return true;
         }
         var size = slice.start() < 0 || slice.end() < 0 ? from.value().size() : 0;
         var start = slice.start() < 0 ? Math.max(0, slice.start() + size) : slice.start();
@@ -118,47 +148,48 @@ final class Search {
         if (from.value().length() > LONGEST_SCAN && end - start <= from.value().size() / 64) {
             for (var i = start; i < end; i += slice.step()) {
                 budget.spend(1);
-                add(element(from, i), found);
+                if (!add(element(from, i), found)) {
+                    return false;
+                }
             }
-            return;
+            return true;
         }
-        children(
+        return children(
                 from,
                 end,
                 each -> {
                     var offset = each.place().index() - start;
-                    add(offset >= 0 && offset % slice.step() == 0 ? each : null, found);
+                    return offset < 0 || offset % slice.step() != 0 || add(each, found);
                 });
     }
 
     /// A selector always follows, and finds nothing in a scalar. So only containers are kept.
-    private void descend(Match from, List<Match> found) {
-        add(from, found);
-        children(
-                from,
-                Integer.MAX_VALUE,
-                each -> {
-                    if (each.value().kind().isContainer()) {
-                        descend(each, found);
-                    }
-                });
+    private boolean descend(Match from, Sink found) {
+        enter();
+        var continues =
+                add(from, found)
+                        && children(
+                                from,
+                                Integer.MAX_VALUE,
+                                each -> !each.value().kind().isContainer() || descend(each, found));
+        depth--;
+        return continues;
     }
 
     /// Visits the members or elements before an index.
-    private void children(Match parent, long end, Consumer<Match> visit) {
+    private boolean children(Match parent, long end, Sink visit) {
         var isObject = parent.value().kind() == Kind.OBJECT;
         var cursor = parent.value().children();
         for (var i = 0; i < end && cursor.next(); i++) {
             var value = cursor.value();
             budget.visit();
             lookUp(value);
-            visit.accept(
-                    new Match(
-                            isObject
-                                    ? parent.place().member(cursor.name())
-                                    : parent.place().element(i),
-                            value));
+            var place = isObject ? parent.place().member(cursor.name()) : parent.place().element(i);
+            if (!visit.take(new Match(place, value))) {
+                return false;
+            }
         }
+        return true;
     }
 
     private boolean holds(Condition condition, JsonValue current) {
@@ -189,7 +220,7 @@ final class Search {
     }
 
     private @Nullable Object only(Query query, JsonValue start) {
-        var matches = select(query.selectors(), new Match(JsonPlace.ROOT, start));
+        var matches = select(query.selectors(), new Match(JsonPlace.ROOT, start), 2);
         if (matches.size() != 1) {
             return null;
         }

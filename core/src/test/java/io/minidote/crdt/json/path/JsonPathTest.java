@@ -247,4 +247,36 @@ class JsonPathTest {
         test.accept(stored);
         assertThatThrownBy(() -> test.accept(other)).hasMessageContaining("the test fails");
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "$..*",
+                "$.a[0,1,4]",
+                "$.a[1:]",
+                "$.items[*]['name','n']",
+                "$.items[?(@.name)].*"
+            })
+    void aSearchStopsAfterTheWantedMatches(String text) {
+        var root = JsonText.of(SHOP).value();
+        var path = JsonPath.parse(Bytes.of(text));
+        var all =
+                path.select(root, new Budget()).stream()
+                        .map(match -> match.value().text())
+                        .toList();
+        assertThat(all).hasSizeGreaterThan(2);
+        for (var most = 1; most <= all.size(); most++) {
+            assertThat(path.select(root, new Budget(), most))
+                    .map(match -> match.value().text())
+                    .isEqualTo(all.subList(0, most));
+        }
+    }
+
+    @Test
+    void onlyFiltersThatReturnToTheRootNestTooDeeply() {
+        var deepest = "[".repeat(127) + "1" + "]".repeat(127);
+        assertThat(select(deepest, "$" + "[*]".repeat(127))).isEqualTo("1");
+        var path = "$..[?(@==1&&".repeat(8) + "$" + ")]".repeat(8);
+        assertThatThrownBy(() -> select(deepest, path)).hasMessageContaining("nest too deeply");
+    }
 }

@@ -56,7 +56,7 @@ final class ValkeyScalars {
         var matches =
                 root == null
                         ? List.<Match>of()
-                        : JsonPath.parse(request.word(2)).select(root, new Budget());
+                        : JsonPath.parse(request.word(2)).select(root, new Budget(), 2);
         if (matches.size() != 1) {
             return null;
         }

@@ -14,6 +14,7 @@ import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.data.ReadWork;
 import io.minidote.doors.redis.protocol.Answer;
 import java.math.BigInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The arguments, errors and facts that the commands on documents share.
 final class JsonRequests {
@@ -73,8 +74,11 @@ final class JsonRequests {
         };
     }
 
+    /// Many matches need room for the growth of their list, and then for the reply.
     static Budget budget() {
-        return new Budget(FreeHeap::require);
+        var taken = new AtomicLong();
+        return new Budget(
+                bytes -> FreeHeap.toContinue(Math.max(bytes, taken.addAndGet(bytes) / 2)));
     }
 
     /// The path in a word; the legacy root if the request is shorter.
