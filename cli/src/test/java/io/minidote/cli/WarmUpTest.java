@@ -34,11 +34,15 @@ class WarmUpTest {
     }
 
     private NodeProcess start(String name, String... settings) throws Exception {
+        launch(name, settings).awaitServing(PATIENCE);
+        return nodes.getLast();
+    }
+
+    private NodeProcess launch(String name, String... settings) throws IOException {
         var ports = FreePorts.find(2);
         var place = LocalCluster.place(folder, name, ports.get(0), ports.get(1));
         var options = List.of("env", "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=1g -XX:TieredStopAtLevel=1");
         nodes.add(NodeProcess.start(place, new Surroundings(options), 1, List.of(settings)));
-        nodes.getLast().awaitServing(PATIENCE);
         return nodes.getLast();
     }
 
@@ -46,13 +50,7 @@ class WarmUpTest {
     void aMemberWithoutClientsWarmsUpAndKeepsNothingOfIt() throws Exception {
         var active = start("n1");
         var standby = start("n2", "--join", "127.0.0.1:" + active.place().peerPort());
-        try (var client = active.connect()) {
-            for (var i = 0; i < 700; i++) {
-                client.call("SET", "k" + i, "v".repeat(200_000));
-            }
-            client.call("WAIT", "1", "60000");
-        }
-
+        fill(active, 1);
         var log = standby.place().log();
         await().atMost(PATIENCE).until(() -> Files.readString(log).contains("WarmUp"));
 
@@ -60,6 +58,33 @@ class WarmUpTest {
         assertThat(standby.probe("INFO", "everything").text())
                 .contains("db0:keys=700,", "cmdstat_")
                 .doesNotContain("cmdstat_zincrby");
+    }
+
+    /// The copy would take minutes.
+    @Test
+    void aDonorWaitsWithItsWarmUp() throws Exception {
+        var donor = start("n1", "--peer-compression=off", "--peer-max-rate=4Mbit/s");
+        fill(donor, 0);
+        var receiver = launch("n2", "--join", "127.0.0.1:" + donor.place().peerPort());
+        await().atMost(PATIENCE).until(() -> receiver.probe("GET", "k1").toString().contains("%"));
+        var threads = "cat /proc/%d/task/*/comm; true".formatted(donor.pid());
+        await().during(Duration.ofSeconds(10))
+                .atMost(PATIENCE)
+                .pollInterval(Duration.ofMillis(500))
+                .failFast(() ->
+                        assertThat(new Shell(folder).run(threads))
+                                .contains("minidote-warm-u")
+                                .doesNotContain("sample"))
+                .until(donor::isAlive);
+    }
+
+    private static void fill(NodeProcess node, int copies) throws IOException {
+        try (var client = node.connect()) {
+            for (var i = 0; i < 700; i++) {
+                client.call("SET", "k" + i, "v".repeat(200_000));
+            }
+            client.call("WAIT", "" + copies, "60000");
+        }
     }
 
     @Test

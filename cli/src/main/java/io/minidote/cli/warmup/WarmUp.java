@@ -37,7 +37,8 @@ public final class WarmUp {
     private final ReplicaId self;
     private final VectorClock atStart;
 
-    /// The number of looks in a row at which the node served without a state transfer.
+    /// The number of looks in a row at which the node served with peers and without a state
+    /// transfer.
     private int looks;
 
     private WarmUp(Node node, ReplicaId self) {
@@ -63,7 +64,11 @@ public final class WarmUp {
                 if (!isNeeded()) {
                     return;
                 }
-                looks = node.serving() instanceof Serving.Yes && !isTransferring() ? looks + 1 : 0;
+                var hasPeers = node.view().membership().remaining().size() > 1;
+                looks =
+                        hasPeers && node.serving() instanceof Serving.Yes && !isTransferring()
+                                ? looks + 1
+                                : 0;
             } while (!isDue());
             var began = System.nanoTime();
             SampleLoad.run(this::continues);
@@ -100,9 +105,7 @@ public final class WarmUp {
     }
 
     private boolean isDue() {
-        var view = node.view();
-        return view.membership().remaining().size() > 1
-                && (looks >= LEAST_LOOKS && view.objects().weight() >= MUCH_DATA
+        return (looks >= LEAST_LOOKS && node.view().objects().weight() >= MUCH_DATA
                         || looks >= LONG_LOOKS && remoteUpdates() >= MANY_UPDATES)
                 && !node.memoryGuard().isScarce();
     }
