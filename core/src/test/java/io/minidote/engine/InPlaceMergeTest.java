@@ -252,6 +252,23 @@ class InPlaceMergeTest extends TransferScenario {
     }
 
     @Test
+    void aMemberThatIsCutOffBeforeItsTurnDoesNotPause() {
+        begin(_ -> false);
+        write(a, 0, 30);
+        write(b, 30, 60);
+        for (var machine : List.of(a, b)) {
+            machine.prune();
+            machine.holdMerge = true;
+        }
+        healFor(20);
+        var waiting = a.paused.isPresent() ? b : a;
+        assertThat(waiting.notes).anyMatch(note -> note.contains("will pause"));
+        cluster.cut("a", "b");
+        pass(300);
+        assertThat(waiting.replica.isReadable()).isTrue();
+    }
+
+    @Test
     void twoMembersPauseOneAfterTheOther() {
         begin(_ -> false);
         write(a, 0, 30);

@@ -29,6 +29,9 @@ public final class P8Available extends Checker {
 
     private static final long PATIENCE_MICROS = 2_000_000;
 
+    /// After this time a replica that is cut off hears no member, and an earlier pause has ended.
+    private static final long SILENCE_MICROS = 1_500_000;
+
     private static final class Waiting {
         final Event.Request request;
 
@@ -64,7 +67,11 @@ public final class P8Available extends Checker {
     private final Map<ReplicaId, Duration> drains = new HashMap<>();
 
     private long now;
-    private final Set<ReplicaId> cutOff = new HashSet<>();
+
+    /// The first step of each running replica since it was cut off.
+    private final Map<ReplicaId, Long> cutOff = new HashMap<>();
+
+    private final Set<ReplicaId> onlyMembers = new HashSet<>();
     private final Set<ReplicaId> holding = new HashSet<>();
 
     P8Available() {
@@ -75,6 +82,11 @@ public final class P8Available extends Checker {
     public void on(Event event) {
         if (event instanceof Event.Published(var at, var view) && view.membership().contains(at)) {
             members.add(at);
+            if (view.membership().remaining().size() > 1) {
+                onlyMembers.remove(at);
+            } else {
+                onlyMembers.add(at);
+            }
         }
         switch (event) {
             case Event.Asked(var at, var request) ->
@@ -101,7 +113,7 @@ public final class P8Available extends Checker {
                             "%s can evict keys, and answered %s",
                             at,
                             response);
-                    if (request.covered() && cutOff.contains(at)) {
+                    if (request.covered() && cutOff.containsKey(at)) {
                         check(true, "%s answered", at);
                     }
                 }
@@ -118,6 +130,7 @@ public final class P8Available extends Checker {
                 waiting.remove(at);
                 started.remove(at);
                 pausing.remove(at);
+                cutOff.remove(at);
             }
             case Event.Appended(_, var tagged) -> {
                 switch (tagged.payload()) {
@@ -138,7 +151,7 @@ public final class P8Available extends Checker {
                     started.putIfAbsent(at, micros);
                 }
                 if (isCutOff) {
-                    cutOff.add(at);
+                    cutOff.putIfAbsent(at, micros);
                 } else {
                     cutOff.remove(at);
                 }
@@ -152,7 +165,11 @@ public final class P8Available extends Checker {
 
     private boolean pausesBriefly(ReplicaId at, String why) {
         var drain = drains.getOrDefault(at, Duration.ZERO).toMillis() * 1_000;
+        var servesAlone =
+                !onlyMembers.contains(at)
+                        && now > cutOff.getOrDefault(at, now) + SILENCE_MICROS + drain;
         return why.matches("merging the state of .* in place")
+                && !servesAlone
                 && now <= pausing.computeIfAbsent(at, _ -> now) + PATIENCE_MICROS / 4 + drain;
     }
 
