@@ -84,11 +84,14 @@ record Cell(Operation operation, Victim victim) {
         return operation != Operation.RESHARDING && operation != Operation.DELETION;
     }
 
-    /// Itself, or the cell without a kill if that would repeat a whole load.
-    Cell cheap() {
-        return Set.of(Operation.BACKUP, Operation.EXPORT, Operation.RESHARDING).contains(operation)
-                ? new Cell(operation, Victim.NONE)
-                : this;
+    /// The form of a drawn cell in the sample. No kill repeats a whole load, and a snapshot and a
+    /// join get all kills.
+    Cell inSample() {
+        return switch (operation) {
+            case BACKUP, EXPORT, RESHARDING -> new Cell(operation, Victim.NONE);
+            case SNAPSHOT, JOIN -> withAllKills(operation);
+            case START, COMPARISON, RETURN, MERGE, DELETION -> this;
+        };
     }
 
     /// Whether it needs the digest from before the first kill.

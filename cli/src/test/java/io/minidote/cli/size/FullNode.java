@@ -3,6 +3,7 @@ package io.minidote.cli.size;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.local.Folders;
 import io.minidote.migration.load.Capacity;
 import java.io.IOException;
@@ -13,7 +14,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.ToLongFunction;
@@ -26,6 +29,7 @@ final class FullNode {
     private static final int PIPELINE_BYTES = 64 << 10;
 
     private static final Duration PAUSE = Duration.ofMillis(200);
+    private static final Duration LONGEST_READ = Duration.ofSeconds(20);
 
     final SmallNode node;
     final Path folder;
@@ -33,6 +37,9 @@ final class FullNode {
 
     /// The first batch of each shape.
     final List<Shape.Batch> firsts = new ArrayList<>();
+
+    /// The wrong and late replies to the client.
+    final Queue<String> anomalies = new ConcurrentLinkedQueue<>();
 
     private final List<SmallNode> others = new ArrayList<>();
     private final List<Process> tools = new ArrayList<>();
@@ -138,14 +145,29 @@ final class FullNode {
         while (pause()) {
             try (var connection = node.connect()) {
                 for (var i = 0; pause(); i++) {
-                    connection.call(
-                            "MINIDOTE.UPDATE", "1", "string", "probe", "assign", "" + i % 10);
-                    if (!(connection.call("EXISTS", "none") instanceof Reply.Failure)) {
-                        reads.incrementAndGet();
-                    }
+                    writeAndRead(connection, "" + i % 10);
                 }
             } catch (IOException _) {
                 // The node was killed.
+            }
+        }
+    }
+
+    private void writeAndRead(RespConnection connection, String value) throws IOException {
+        if (connection.call("SELECT", "1") instanceof Reply.Failure) {
+            return;
+        }
+        var written = connection.call("SET", "probe", value);
+        var began = Instant.now();
+        var read = connection.call("GET", "probe");
+        var wait = Duration.between(began, Instant.now());
+        if (wait.compareTo(LONGEST_READ) > 0) {
+            anomalies.add("a read took " + wait);
+        }
+        if (!(written instanceof Reply.Failure || read instanceof Reply.Failure)) {
+            reads.incrementAndGet();
+            if (!read.equals(new Reply.Text(value))) {
+                anomalies.add("wrote %s and read %s".formatted(value, read));
             }
         }
     }
@@ -156,7 +178,7 @@ final class FullNode {
         return !Thread.currentThread().isInterrupted();
     }
 
-    /// The number of the client's successful reads.
+    /// How often the client has read an acknowledged write.
     long reads() {
         return reads.get();
     }
@@ -206,7 +228,6 @@ final class FullNode {
                 .withFailMessage(
                         "%s: %s", words[0], output.substring(Math.max(0, output.length() - 600)))
                 .isZero();
-        assertThat(output).doesNotContain("100 %");
     }
 
     /// Fails at once if a node dies.

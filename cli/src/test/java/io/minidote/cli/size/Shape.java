@@ -2,6 +2,8 @@ package io.minidote.cli.size;
 
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.EntryStream;
+import io.minidote.crdt.RecursiveResetMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -186,6 +188,10 @@ record Shape(DataType<?, ?, ?> type, Keys keys, int valueBytes, boolean expires)
             shapes.add(new Shape(type, Keys.HUGE, LARGEST, false));
             shapes.add(new Shape(type, Keys.HUGE, WASTEFUL, false));
             shapes.add(new Shape(type, Keys.MIDDLING, 100, true));
+            if (type == RecursiveResetMap.TYPE || type == EntryStream.TYPE) {
+                // Only their elements expire or are pending.
+                shapes.add(new Shape(type, Keys.HUGE, LARGEST, true));
+            }
         } else if (kind == Kind.VALUE) {
             shapes.add(new Shape(type, Keys.TINY, LARGEST, false));
             shapes.add(new Shape(type, Keys.TINY, 1_500, true));

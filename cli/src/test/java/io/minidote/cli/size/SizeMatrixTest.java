@@ -84,7 +84,7 @@ class SizeMatrixTest {
                 "all+" + huge,
                 shapes,
                 shape -> shape.keys() == Shape.Keys.HUGE ? SHARE : 1,
-                cells.map(Cell::cheap).filter(cell -> wanted.test(cell.toString())).toList(),
+                cells.map(Cell::inSample).filter(cell -> wanted.test(cell.toString())).toList(),
                 size("reduced"));
     }
 
@@ -137,6 +137,7 @@ class SizeMatrixTest {
                         var expected = full.values();
                         full.run("backup", "--at", full.node.address(), file);
                         full.run("restore", "--flush", "--at", full.node.address(), file);
+                        full.anomalies.clear(); // the restore has replaced the client's key, too
                         assertThat(ValueSums.of(full.node)).isEqualTo(expected);
                     });
         } finally {
@@ -257,7 +258,9 @@ class SizeMatrixTest {
         var peak = 0L;
         var problem = "";
         try {
+            full.anomalies.clear();
             work.execute();
+            assertThat(full.anomalies).isEmpty();
             peak = full.takePeak();
             problem = peak < full.size.mebibytes * 0.9 ? "" : "too much memory";
         } catch (InterruptedException timeout) {
