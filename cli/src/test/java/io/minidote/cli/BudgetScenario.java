@@ -29,7 +29,6 @@ import redis.clients.jedis.Jedis;
 /// Starts a node with 512 MiB for each test.
 abstract class BudgetScenario {
 
-    private static final long MOST_KIBIBYTES = 512 * 1024 * 9 / 10;
     static final Duration PATIENCE = Duration.ofMinutes(3);
 
     @TempDir Path folder;
@@ -69,7 +68,9 @@ abstract class BudgetScenario {
 
     @AfterEach
     void kill() throws InterruptedException {
-        node.kill();
+        if (node != null) {
+            node.kill();
+        }
     }
 
     /// A value of 1 MiB.
@@ -123,6 +124,10 @@ abstract class BudgetScenario {
     }
 
     static void assertWithinBudget(NodeProcess node) throws IOException {
+        assertPeakBelow(node, 90);
+    }
+
+    static void assertPeakBelow(NodeProcess node, int percent) throws IOException {
         var status = Path.of("/proc/%d/status".formatted(node.pid()));
         assumeThat(Path.of("/proc/self")).exists();
         var peak =
@@ -131,6 +136,7 @@ abstract class BudgetScenario {
                         .findFirst()
                         .orElseThrow();
         System.out.println(peak);
-        assertThat(Long.parseLong(peak.replaceAll("\\D", ""))).isLessThan(MOST_KIBIBYTES);
+        assertThat(Long.parseLong(peak.replaceAll("\\D", "")))
+                .isLessThan(512L * 1024 * percent / 100);
     }
 }

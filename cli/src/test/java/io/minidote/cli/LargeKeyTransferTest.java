@@ -127,5 +127,18 @@ class LargeKeyTransferTest {
                         assertThat(receiver.probe(length, "large"))
                                 .isInstanceOf(Reply.Number.class)
                                 .isEqualTo(donor.probe(length, "large")));
+        await().atMost(PATIENCE)
+                .untilAsserted(
+                        () -> assertThat(digest(receiver)).isNotEmpty().isEqualTo(digest(donor)));
+    }
+
+    private static List<String> digest(NodeProcess node) throws IOException {
+        try (var client = node.connect(PATIENCE)) {
+            return client.call("MINIDOTE.ADMIN", "digest")
+                    .text()
+                    .lines()
+                    .filter(line -> line.startsWith("bucket 0 "))
+                    .toList();
+        }
     }
 }

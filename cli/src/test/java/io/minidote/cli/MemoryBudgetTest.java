@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.client.Reply;
+import io.minidote.programs.Child;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -14,6 +15,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -114,14 +119,21 @@ class MemoryBudgetTest extends BudgetScenario {
             }
             assertThat(mebibytes(client, "used")).isGreaterThan(64);
         }
+        assertPeakBelow(node, 95);
     }
 
     @ParameterizedTest
     @CsvSource({"SADD k, SPOP k", "ZADD k 1, ZPOPMIN k", "ZADD k 1, ZREMRANGEBYRANK k 1"})
     void nodeSurvivesTheLargestRemovalThatItAccepts(String add, String remove) throws Exception {
         try (var client = node.connect(PATIENCE)) {
-            for (var i = 1; i <= 6_000; i++) {
-                client.call((add + " " + i + "m".repeat(20_000)).split(" ", -1)).orFail();
+            for (var first = 1; first <= 6_000; first += 20) {
+                for (var i = first; i < first + 20; i++) {
+                    client.send((add + " " + i + "m".repeat(20_000)).split(" ", -1));
+                }
+                client.flush();
+                for (var i = 0; i < 20; i++) {
+                    client.receive().orFail();
+                }
             }
             for (var count = 2_800;
                     client.call((remove + " " + count).split(" ", -1))
@@ -151,10 +163,8 @@ class MemoryBudgetTest extends BudgetScenario {
                 client.rpush("list", Collections.nCopies(100, value + i).toArray(String[]::new));
             }
             client.rpush("list", value.repeat(400), "last");
-            client.bgsave();
+            assertThat(readsDuring(CompletableFuture.runAsync(client::save))).isPositive();
         }
-        await().atMost(PATIENCE)
-                .until(() -> Files.readString(node.place().log()).contains("wrote a snapshot"));
         assertWithinBudget();
         kill();
         start();
@@ -167,6 +177,24 @@ class MemoryBudgetTest extends BudgetScenario {
                     .containsExactly(value + 179, value.repeat(400), "last");
         }
         assertWithinBudget();
+    }
+
+    /// Counts the reads that begin and end while a snapshot is incomplete.
+    private int readsDuring(Future<?> save) throws Exception {
+        var snapshots = node.place().data().resolve("snapshots").toFile();
+        BooleanSupplier isSaving =
+                () -> snapshots.list((_, name) -> name.endsWith(".new")).length > 0;
+        var reads = 0;
+        try (var client = connect()) {
+            while (!save.isDone()) {
+                if (isSaving.getAsBoolean() && client.dbSize() > 0 && isSaving.getAsBoolean()) {
+                    reads++;
+                }
+                Thread.sleep(2);
+            }
+        }
+        save.get();
+        return reads;
     }
 
     @Test
@@ -225,9 +253,38 @@ class MemoryBudgetTest extends BudgetScenario {
             }
             assertThat(reply).matches(it -> it.failsWith("OOM"));
             assertThat(client.call("HSCAN", "h", "0", "COUNT", "2000").orFail().many()).hasSize(2);
+            assertThat(progressOfASlowBackup())
+                    .isSorted()
+                    .anyMatch(percent -> percent < 50)
+                    .anyMatch(percent -> percent > 50 && percent < 99);
             assertThat(client.call("DEL", "h").orFail().number()).isOne();
         }
         assertWithinBudget();
+    }
+
+    /// Returns the reported percentages. The reader of the backup pauses twice until a report is
+    /// due.
+    private List<Integer> progressOfASlowBackup() throws Exception {
+        var pipe = folder.resolve("pipe").toString();
+        Child.of("mkfifo", pipe).run();
+        var reader =
+                Child.of(
+                                "sh",
+                                "-c",
+                                "{ head -c 20000000; sleep 1; head -c 60000000; sleep 1; cat; } <pipe")
+                        .in(folder)
+                        .start(folder.resolve("backup"));
+        try {
+            var said = Said.by("backup", "--at", "" + node.place().redisPort(), pipe);
+            assertThat(said.exitCode()).as(said.err()).isZero();
+            return Pattern.compile("saved \\d+ of \\d+ MiB \\((\\d+) %")
+                    .matcher(said.err())
+                    .results()
+                    .map(found -> Integer.valueOf(found.group(1)))
+                    .toList();
+        } finally {
+            reader.destroy();
+        }
     }
 
     @Test
@@ -242,6 +299,40 @@ class MemoryBudgetTest extends BudgetScenario {
             assertThat(client.info("memory"))
                     .contains("memory_total:536870912", "maxmemory:134217728")
                     .containsPattern("memory_paused_millis:[1-9]");
+        }
+        assertWithinBudget();
+    }
+
+    @Test
+    void searchesAndIndexesListNoMillionsOfMatches() throws Exception {
+        try (var client = node.connect(PATIENCE)) {
+            client.call("JSON.SET", "many", "$", "[]").orFail();
+            for (var i = 0; i < 18; i++) {
+                client.call("JSON.ARRAPPEND", "many", "$", "[" + "7,".repeat(249_999) + "7]")
+                        .orFail();
+            }
+            client.call("FT.CREATE all ON JSON SCHEMA $[*][*] AS n NUMERIC".split(" ", -1))
+                    .orFail();
+            client.call("FT.CREATE one ON JSON SCHEMA $[0][0] AS n NUMERIC".split(" ", -1))
+                    .orFail();
+            await().atMost(PATIENCE)
+                    .failFast(() -> !node.isAlive())
+                    .until(() ->
+                            client.call("FT.INFO", "all")
+                                    .toString()
+                                    .contains("100000 indexed values"));
+            await().atMost(PATIENCE)
+                    .until(() ->
+                            client.call("FT.SEARCH", "one", "*", "NOCONTENT")
+                                    .toString()
+                                    .contains("many"));
+            assertThat(
+                            client.call("FT.SEARCH one * RETURN 1 $[*][*]".split(" ", -1))
+                                    .many()
+                                    .getLast()
+                                    .texts())
+                    .containsExactly("$[*][*]", "7");
+            assertThat(client.call("JSON.GET", "many", "$[*][*].none").text()).isEqualTo("[]");
         }
         assertWithinBudget();
     }

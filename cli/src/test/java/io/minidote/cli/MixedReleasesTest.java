@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
+import io.minidote.local.Folders;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
@@ -139,10 +140,24 @@ class MixedReleasesTest {
         }
         earlierNodeFollowsACopiedConsumerAndAReadOnlyMember();
         statesAreEqual();
+        earlierNodeJoinsWithAnEmptyDisk(release);
         upgrade(LAST);
         awaitNewFormats();
         eachNodeDrawsTheNextNumber();
         noWriteIsLost();
+    }
+
+    private void earlierNodeJoinsWithAnEmptyDisk(Released release) throws Exception {
+        earlier.get(LAST).kill();
+        Folders.delete(places.get(LAST).data());
+        var arguments =
+                List.of(
+                        "--http-port=off",
+                        "--join=" + NodePlace.HOST + ":" + places.getFirst().peerPort());
+        earlier.put(LAST, NodeProcess.start(places.get(LAST), build(release), NODES, arguments));
+        earlier.get(LAST).awaitServing(SOON);
+        everyNodeSeesWhatEachWrites();
+        statesAreEqual();
     }
 
     /// This release stores both in new forms.
@@ -172,14 +187,17 @@ class MixedReleasesTest {
         }
     }
 
-    private void start(Released release, String... flags) throws Exception {
+    private static Surroundings build(Released release) throws IOException {
         // These nodes live for seconds, so their start is most of their work.
         var options =
                 "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions"
                         + " -XX:-BytecodeVerificationRemote -Dio.netty.jfr.enabled=false";
-        var build =
-                new Surroundings(
-                        List.of("env", options), Optional.of(release.requireJar().toString()));
+        return new Surroundings(
+                List.of("env", options), Optional.of(release.requireJar().toString()));
+    }
+
+    private void start(Released release, String... flags) throws Exception {
+        var build = build(release);
         var ports = FreePorts.find(2 * NODES);
         places =
                 LocalCluster.places(

@@ -8,6 +8,7 @@ import io.minidote.local.Folders;
 import io.minidote.local.NodeProcess;
 import io.minidote.programs.Child;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -71,9 +72,7 @@ class PeerBudgetTest extends BudgetScenario {
             var value = "v".repeat(100_000);
             write(1_150, value, 1);
             client.flushDB();
-            for (var key = 0; key < 600; key++) {
-                peer.probe("SET", "b" + key, value).orFail();
-            }
+            setAll(peer, "b", 600, value);
             heal(peer);
             await().atMost(PATIENCE).until(() -> client.dbSize() == 601);
             assertThat(peer.probe("DBSIZE")).isEqualTo(new Reply.Number(601));
@@ -101,6 +100,40 @@ class PeerBudgetTest extends BudgetScenario {
                     .contains("in place,")
                     .doesNotContain("a reader still holds");
             assertWithinBudget(peer);
+        } finally {
+            peer.kill();
+        }
+    }
+
+    @Test
+    void aCrashDuringAMergeInPlaceLosesNoWrite() throws Exception {
+        write(140, "a".repeat(600_000), 2);
+        var peer = joinedPeer();
+        try (var client = connect()) {
+            peer.probe("MINIDOTE.ADMIN", "cut", "n1").orFail();
+            peer.probe("INCR", "own").orFail();
+            for (var letter : List.of("b", "c", "d")) {
+                write(140, letter.repeat(600_000), 2);
+                client.save();
+            }
+            peer.probe("MINIDOTE.ADMIN", "heal", "all", "--timeout", "1ms");
+            var log = peer.place().log();
+            var snapshots = peer.place().data().resolve("snapshots").toFile();
+            await().atMost(PATIENCE)
+                    .pollInterval(Duration.ofMillis(5))
+                    .until(() ->
+                            Files.readString(log).contains("merging the state of n1 in place")
+                                    && snapshots.list((_, name) -> name.endsWith(".new")).length
+                                            > 0);
+            peer.kill();
+            assertThat(log).content().doesNotContain("in place,");
+            peer = start(peer.place());
+            for (var member : List.of(peer, node)) {
+                awaitReply(member, "d", "GETRANGE", "k139", "0", "0");
+                awaitReply(member, "1", "GET", "own");
+                assertThat(member.probe("DBSIZE").number()).isEqualTo(141);
+                assertWithinBudget(member);
+            }
         } finally {
             peer.kill();
         }
@@ -231,9 +264,7 @@ class PeerBudgetTest extends BudgetScenario {
                             "--limit-transaction=2MiB");
             try {
                 peer.probe("MINIDOTE.ADMIN", "cut", "n1").orFail();
-                for (var key = 0; key < 1_000; key++) {
-                    peer.probe("SET", "own" + key, "b".repeat(10_000)).orFail();
-                }
+                setAll(peer, "own", 1_000, "b".repeat(10_000));
                 for (var i = 0; i < 5; i++) {
                     write(3_000, "a".repeat(20_000), 1);
                     try (var client = connect()) {
@@ -297,5 +328,14 @@ class PeerBudgetTest extends BudgetScenario {
         await().atMost(PATIENCE)
                 .failFast(() -> !at.isAlive())
                 .until(() -> at.probe(words).equals(new Reply.Text(reply)));
+    }
+
+    private static void setAll(NodeProcess at, String prefix, int keys, String value)
+            throws Exception {
+        try (var client = at.connect(PATIENCE)) {
+            for (var key = 0; key < keys; key++) {
+                client.call("SET", prefix + key, value).orFail();
+            }
+        }
     }
 }
