@@ -52,7 +52,7 @@ public record Day() implements Measurement {
                         quantity(bench, "99th percentile, calm", "ms", 1.5),
                         quantity(bench, "longest wait", "ms", 1),
                         quantity(bench, "peak of the largest server", "MiB resident", 1.4),
-                        quantity(bench, "from kill -9 to current data", "s", 1),
+                        quantity(bench, "from kill -9 to current data", "s", 0.8),
                         quantity(bench, "the same from an empty disk", "s", 1.25));
         return bench.takeTurns(
                 this,
