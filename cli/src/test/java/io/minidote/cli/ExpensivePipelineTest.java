@@ -38,7 +38,8 @@ class ExpensivePipelineTest {
             var sha = ((Reply.Text) other.call("SCRIPT", "LOAD", SCRIPT)).text();
             pipeline.getOutputStream()
                     .write(("EVALSHA " + sha + " 0\r\n").repeat(COMMANDS).getBytes(US_ASCII));
-            await().atMost(Duration.ofMinutes(2))
+            await().pollInterval(Duration.ofMillis(5))
+                    .atMost(Duration.ofMinutes(2))
                     .until(() -> other.call("GET", "n") instanceof Reply.Text);
             other.call("SET", "other", "1");
 

@@ -271,7 +271,7 @@ class MemoryBudgetTest extends BudgetScenario {
                 Child.of(
                                 "sh",
                                 "-c",
-                                "{ head -c 20000000; sleep 1; head -c 60000000; sleep 1; cat; } <pipe")
+                                "{ head -c 20000000; sleep 2; head -c 60000000; sleep 2; cat; } <pipe")
                         .in(folder)
                         .start(folder.resolve("backup"));
         try {

@@ -33,7 +33,12 @@ class ReleasedBudgetTest extends BudgetScenario {
                         "-c",
                         "shift; exec \"$0\" \"$@\"",
                         launcher.toString());
-        node = NodeProcess.start(place("n1"), new Surroundings(released), 1, List.of());
+        node =
+                NodeProcess.start(
+                        place("n1"),
+                        new Surroundings(released),
+                        1,
+                        List.of("--snapshot-log-bytes=4GiB"));
         node.awaitServing(PATIENCE);
     }
 

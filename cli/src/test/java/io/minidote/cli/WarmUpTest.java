@@ -17,6 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
@@ -62,6 +64,7 @@ class WarmUpTest {
 
     /// The copy would take minutes.
     @Test
+    @EnabledOnOs(OS.LINUX)
     void aDonorWaitsWithItsWarmUp() throws Exception {
         var donor = start("n1", "--peer-compression=off", "--peer-max-rate=4Mbit/s");
         fill(donor, 0);

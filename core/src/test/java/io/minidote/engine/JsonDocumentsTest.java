@@ -199,6 +199,12 @@ class JsonDocumentsTest {
                         JsonPlace.ROOT, 0, List.of(json("'" + "v".repeat(996) + "'")));
         var insert = Change.all(List.of(new Change<>(KEY, last)), new ValueLimit(1_000));
         assertThat(a.update(VectorClock.EMPTY, insert)).isInstanceOf(Response.Refused.class);
+        Intent withMargin =
+                writing -> {
+                    writing.conditions().allowMargin();
+                    return insert.on(writing);
+                };
+        assertThat(a.update(VectorClock.EMPTY, withMargin)).isInstanceOf(Response.Refused.class);
         Intent load =
                 writing -> {
                     writing.conditions().markAsLoad();

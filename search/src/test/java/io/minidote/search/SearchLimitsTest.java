@@ -362,4 +362,15 @@ class SearchLimitsTest {
                 .startsWith("-The results exceed search.memory");
         assertThat(site.call("FT.SEARCH i * TIMEOUT 0 RETURN 1 n")).isEqualTo("[1 large [n 1]]");
     }
+
+    @Test
+    void matchesWithoutValuesDoNotExcludeADocument() throws IOException {
+        site.call("FT.CREATE j ON JSON SCHEMA $[*] AS n NUMERIC");
+        site.call("JSON.SET sparse $ [" + "null,[],[null],".repeat(101_000) + "7]");
+        site.call("JSON.SET dense $ [null," + "7,".repeat(101_000) + "7]");
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> site.call("FT.INFO j").contains("100000 indexed values"));
+        assertThat(site.call("FT.SEARCH j `@n:[7 7]` NOCONTENT TIMEOUT 20000"))
+                .isEqualTo("[1 sparse]");
+    }
 }

@@ -37,6 +37,9 @@ public final class KeyDocument {
 
     private static final int MOST_VALUES = 100_000;
 
+    /// So many matches always exclude a document, also if the first one is `null`.
+    private static final int MOST_MATCHES = MOST_VALUES + 3;
+
     /// Lucene buffers a whole document, in about ten times its size.
     private static final int MOST_BYTES = 4 << 20;
 
@@ -63,7 +66,7 @@ public final class KeyDocument {
             out.writeLong(Double.doubleToLongBits(source.score()));
             for (var attribute : definition.attributes()) {
                 if (definition.isJson()) {
-                    var matches = source.select(attribute.path(), MOST_VALUES + 1);
+                    var matches = source.select(attribute.path(), MOST_MATCHES);
                     out.writeVarint(matches.size());
                     matches.forEach(match -> out.writeLong(hash(match.value(), seed)));
                 } else {
@@ -139,7 +142,7 @@ public final class KeyDocument {
     }
 
     private void add(Attribute attribute) {
-        var matches = source.select(attribute.path(), MOST_VALUES + 1);
+        var matches = source.select(attribute.path(), MOST_MATCHES);
         var stored = definition.isJson() ? null : source.field(attribute.identifier());
         if (stored == null && matches.isEmpty()) {
             if (attribute.has(Attribute.Flag.INDEXMISSING)) {
@@ -152,7 +155,7 @@ public final class KeyDocument {
             var values = stored != null ? List.of(stored) : scalars(attribute, matches);
             LeafColumn.write(
                     attribute,
-                    stored != null ? new Value.Text(stored) : Value.of(matches.getFirst().value()),
+                    stored != null ? new Value.Text(stored) : column(matches.getFirst().value()),
                     fields);
             add(attribute, values);
         } else if (stored != null) {
@@ -160,6 +163,11 @@ public final class KeyDocument {
         } else if (matches.getFirst().value().kind() != JsonValue.Kind.NULL) {
             add(attribute, attribute.space().decode(matches.getFirst().value()));
         }
+    }
+
+    /// A column leaves lists and long texts in the document, so a long value needs no copy.
+    private static Value column(JsonValue value) {
+        return value.length() > MOST_BYTES ? new Value.Many(List.of()) : Value.of(value);
     }
 
     private void add(Attribute attribute, float[] vector) {
@@ -226,9 +234,7 @@ public final class KeyDocument {
     }
 
     private List<Bytes> scalars(Attribute attribute, List<Match> matches) {
-        if (matches.size() > MOST_VALUES) {
-            throw tooManyValues();
-        }
+
         var values = new ArrayList<Bytes>();
         for (var match : matches) {
             if (match.value().kind() == JsonValue.Kind.ARRAY) {

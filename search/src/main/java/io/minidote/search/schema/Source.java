@@ -45,6 +45,9 @@ public final class Source {
                     EntryStream.TYPE,
                     JsonDocument.TYPE);
 
+    /// A longer value is neither a language nor a score.
+    private static final int LONGEST_OPTION = 64 << 10;
+
     private final Definition definition;
     private final Bytes key;
     private final Slot slot;
@@ -139,15 +142,29 @@ public final class Source {
         return value.exists() ? value.value() : null;
     }
 
-    /// The first `most` matches.
+    /// Up to `most` matches: the first one, and the later ones that hold more than `null`.
     ///
     /// @throws SearchException if the path takes too long
     public List<Match> select(@Nullable JsonPath path, int most) {
         try {
-            return root == null || path == null ? List.of() : path.select(root, new Budget(), most);
+            return root == null || path == null
+                    ? List.of()
+                    : path.select(root, new Budget(), most, Source::hasContent);
         } catch (DocumentError tooLong) {
             throw SearchException.invalid("%s", tooLong.why());
         }
+    }
+
+    private static boolean hasContent(JsonValue value) {
+        if (value.kind() != JsonValue.Kind.ARRAY) {
+            return value.kind() != JsonValue.Kind.NULL;
+        }
+        for (var each = value.children(); each.next(); ) {
+            if (each.value().kind() != JsonValue.Kind.NULL) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /// Null if the document lacks it. Of several matches of a path, the first counts.
@@ -200,8 +217,13 @@ public final class Source {
     }
 
     private Optional<Value> option(@Nullable Bytes field) {
-        return field == null
+        if (field == null) {
+            return Optional.empty();
+        }
+        var column = Column.of(definition, field, field);
+        return select(column.path(), 1).stream()
+                        .anyMatch(it -> it.value().length() > LONGEST_OPTION)
                 ? Optional.empty()
-                : Optional.ofNullable(read(Column.of(definition, field, field), _ -> {}));
+                : Optional.ofNullable(read(column, _ -> {}));
     }
 }

@@ -6,6 +6,7 @@ import io.minidote.base.Excerpt;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonValue;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A parsed path in the dialect of Redis 8.8.
@@ -88,17 +89,20 @@ public final class JsonPath {
 
     /// The matches in the order of Redis. A value may match several times.
     ///
-    /// @throws DocumentError if the budget is used up
+    /// @throws DocumentError if the budget is used up, or filters nest too deeply
     public List<Match> select(JsonValue root, Budget budget) {
-        return select(root, budget, Integer.MAX_VALUE);
+        return select(root, budget, Integer.MAX_VALUE, _ -> true);
     }
 
-    /// Stops after `most` matches.
-    public List<Match> select(JsonValue root, Budget budget, int most) {
+    /// The first match, and the later ones that are wanted.
+    ///
+    /// @param most the search stops after so many, at least 1
+    public List<Match> select(
+            JsonValue root, Budget budget, int most, Predicate<JsonValue> isWanted) {
         budget.allow(root.length());
         if (!isSingle()) {
             return new Search(root, budget)
-                    .select(selectors, new Match(JsonPlace.ROOT, root), most);
+                    .select(selectors, new Match(JsonPlace.ROOT, root), most, isWanted);
         }
         var match = follow(root, selectors.size());
         return match == null ? List.of() : List.of(match);

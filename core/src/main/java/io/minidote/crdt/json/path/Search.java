@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Applies selectors to one document, within a budget.
@@ -54,13 +55,16 @@ final class Search {
         boolean take(Match match);
     }
 
-    /// The first `most` matches. The search goes depth first, so it holds no other values.
-    List<Match> select(List<Selector> selectors, Match start, int most) {
+    /// Goes depth first, so it holds no values beside the result of [JsonPath#select].
+    List<Match> select(
+            List<Selector> selectors, Match start, int most, Predicate<JsonValue> isWanted) {
         var matches = new ArrayList<Match>();
         Sink sink =
                 match -> {
-                    matches.add(match);
-                    budget.hold(matches.size());
+                    if (matches.isEmpty() || isWanted.test(match.value())) {
+                        matches.add(match);
+                        budget.hold(matches.size());
+                    }
                     return matches.size() < most;
                 };
         for (var i = selectors.size() - 1; i >= 0; i--) {
@@ -220,7 +224,7 @@ final class Search {
     }
 
     private @Nullable Object only(Query query, JsonValue start) {
-        var matches = select(query.selectors(), new Match(JsonPlace.ROOT, start), 2);
+        var matches = select(query.selectors(), new Match(JsonPlace.ROOT, start), 2, _ -> true);
         if (matches.size() != 1) {
             return null;
         }

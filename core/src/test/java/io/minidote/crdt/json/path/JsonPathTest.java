@@ -266,7 +266,7 @@ class JsonPathTest {
                         .toList();
         assertThat(all).hasSizeGreaterThan(2);
         for (var most = 1; most <= all.size(); most++) {
-            assertThat(path.select(root, new Budget(), most))
+            assertThat(path.select(root, new Budget(), most, _ -> true))
                     .map(match -> match.value().text())
                     .isEqualTo(all.subList(0, most));
         }
@@ -276,6 +276,10 @@ class JsonPathTest {
     void onlyFiltersThatReturnToTheRootNestTooDeeply() {
         var deepest = "[".repeat(127) + "1" + "]".repeat(127);
         assertThat(select(deepest, "$" + "[*]".repeat(127))).isEqualTo("1");
+        assertThat(
+                        JsonPath.parse(Bytes.of("$" + "..*".repeat(127)))
+                                .select(JsonText.of(deepest).value(), new Budget(), 1, _ -> true))
+                .hasSize(1);
         var path = "$..[?(@==1&&".repeat(8) + "$" + ")]".repeat(8);
         assertThatThrownBy(() -> select(deepest, path)).hasMessageContaining("nest too deeply");
     }

@@ -56,7 +56,7 @@ final class ValkeyScalars {
         var matches =
                 root == null
                         ? List.<Match>of()
-                        : JsonPath.parse(request.word(2)).select(root, new Budget(), 2);
+                        : JsonPath.parse(request.word(2)).select(root, new Budget(), 2, _ -> true);
         if (matches.size() != 1) {
             return null;
         }

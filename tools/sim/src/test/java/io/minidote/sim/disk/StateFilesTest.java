@@ -278,7 +278,7 @@ class StateFilesTest {
                     .contains(new Input.StateFound(DONOR, TRANSFER, STATE.view().clock()));
             after.open(true);
             var kept = last(after.told, Input.StateStored.class).chunks();
-            assertThat(kept).isBetween(isDamaged ? 0 : cut - 30, cut);
+            assertThat(kept).isBetween((isDamaged ? cut / 2 : cut) - 30, cut);
             after.store(all.subList(kept, all.size()));
             assertIsTheState(last(after.told, Input.StateLoaded.class).state());
             assertIsTheState(read(after.snapshots.received()));
