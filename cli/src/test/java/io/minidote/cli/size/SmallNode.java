@@ -100,12 +100,13 @@ final class SmallNode {
     SmallNode serving() throws InterruptedException {
         // Frequent probes would slow down the start.
         var until = Instant.now().plus(PATIENCE);
-        while (process.isAlive()
-                && Instant.now().isBefore(until)
-                && probe("MINIDOTE.CLOCK") instanceof Reply.Failure) {
+        while (process.isAlive() && Instant.now().isBefore(until)) {
+            if (probe("MINIDOTE.CLOCK") instanceof Reply.Text) {
+                return this; // a pause for a merge may follow at once
+            }
             Thread.sleep(250);
         }
-        process.awaitServing(Duration.ofSeconds(10));
+        process.awaitServing(Duration.ZERO);
         return this;
     }
 
