@@ -16,6 +16,14 @@
         <forkCount>2</forkCount>
     </properties>
 
+    <dependencies>
+        <dependency>
+            <groupId>org.jetbrains.lincheck</groupId>
+            <artifactId>lincheck</artifactId>
+            <scope>test</scope>
+        </dependency>
+    </dependencies>
+
     <build>
         <plugins>
             <plugin>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Invariant;
+import io.minidote.races.Interleavings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -107,7 +108,7 @@ class SendQueueRacesTest {
 
     @Test
     void concurrentCallsAreLinearizable() {
-        Interleavings.linearizable(Messages.class, SendQueue.class);
+        Interleavings.linearizable(Messages.class, SendQueue.class, ConsumerLock.class);
     }
 
     @Test

@@ -1,6 +1,6 @@
 package io.minidote.runtime;
 
-import io.minidote.link.Interleavings;
+import io.minidote.races.Interleavings;
 import org.jetbrains.lincheck.datastructures.IntGen;
 import org.jetbrains.lincheck.datastructures.Operation;
 import org.jetbrains.lincheck.datastructures.Param;

@@ -6,7 +6,8 @@ import io.minidote.base.Invariant;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
-import io.minidote.link.Interleavings;
+import io.minidote.link.ConsumerLock;
+import io.minidote.races.Interleavings;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import java.util.ArrayList;
@@ -158,7 +159,7 @@ class MailboxRacesTest {
 
     @Test
     void concurrentCallsAreLinearizable() {
-        Interleavings.linearizable(Mails.class, Mailbox.class);
+        Interleavings.linearizable(Mails.class, Mailbox.class, ConsumerLock.class);
     }
 
     @Test

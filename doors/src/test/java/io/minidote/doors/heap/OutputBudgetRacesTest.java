@@ -1,10 +1,10 @@
 package io.minidote.doors.heap;
 
 import io.minidote.base.Invariant;
+import io.minidote.races.Interleavings;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import org.jetbrains.lincheck.Lincheck;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -12,8 +12,6 @@ import org.junit.jupiter.api.Test;
 /// `-Dminidote.races.rounds=100` tries more of them.
 @Tag("slow")
 class OutputBudgetRacesTest {
-
-    private static final int ORDERS = 20 * Integer.getInteger("minidote.races.rounds", 1);
 
     private static final class Client {
         final AtomicBoolean dropped = new AtomicBoolean();
@@ -75,25 +73,19 @@ class OutputBudgetRacesTest {
             Consumer<OutputBudget.Share> first,
             Consumer<OutputBudget.Share> second,
             InTheEnd inTheEnd) {
-        Lincheck.runConcurrentTest(
-                ORDERS,
-                () -> {
-                    var output = new OutputBudget(10);
-                    var one = new Client(output);
-                    var another = new Client(output);
-                    var threads =
-                            List.of(
-                                    new Thread(() -> first.accept(one.share)),
-                                    new Thread(() -> second.accept(another.share)));
-                    threads.forEach(Thread::start);
-                    try {
-                        for (var thread : threads) {
-                            thread.join();
-                        }
-                    } catch (InterruptedException nobodyDoes) {
-                        throw new IllegalStateException(nobodyDoes);
-                    }
-                    inTheEnd.check(output, one, another);
-                });
+        Interleavings.each(() -> {
+            var output = new OutputBudget(10);
+            var one = new Client(output);
+            var another = new Client(output);
+            var threads =
+                    List.of(
+                            new Thread(() -> first.accept(one.share)),
+                            new Thread(() -> second.accept(another.share)));
+            threads.forEach(Thread::start);
+            for (var thread : threads) {
+                thread.join();
+            }
+            inTheEnd.check(output, one, another);
+        });
     }
 }
