@@ -153,21 +153,17 @@ public final class KeyDocument {
         if (attribute.type() != Attribute.Type.VECTOR) {
             count(stored != null ? stored.length() : 0);
             var values = stored != null ? List.of(stored) : scalars(attribute, matches);
-            LeafColumn.write(
-                    attribute,
-                    stored != null ? new Value.Text(stored) : column(matches.getFirst().value()),
-                    fields);
+            if (stored != null) {
+                LeafColumn.write(attribute, new Value.Text(stored), fields);
+            } else {
+                LeafColumn.write(attribute, matches.getFirst().value(), fields);
+            }
             add(attribute, values);
         } else if (stored != null) {
             add(attribute, attribute.space().decode(stored, "The vector's"));
         } else if (matches.getFirst().value().kind() != JsonValue.Kind.NULL) {
             add(attribute, attribute.space().decode(matches.getFirst().value()));
         }
-    }
-
-    /// A column leaves lists and long texts in the document, so a long value needs no copy.
-    private static Value column(JsonValue value) {
-        return value.length() > MOST_BYTES ? new Value.Many(List.of()) : Value.of(value);
     }
 
     private void add(Attribute attribute, float[] vector) {
@@ -234,7 +230,6 @@ public final class KeyDocument {
     }
 
     private List<Bytes> scalars(Attribute attribute, List<Match> matches) {
-
         var values = new ArrayList<Bytes>();
         for (var match : matches) {
             if (match.value().kind() == JsonValue.Kind.ARRAY) {

@@ -1,6 +1,7 @@
 package io.minidote.search.index;
 
 import io.minidote.base.Bytes;
+import io.minidote.json.JsonValue;
 import io.minidote.search.query.SearchBudget;
 import io.minidote.search.schema.Attribute;
 import io.minidote.search.schema.Column;
@@ -79,6 +80,21 @@ final class LeafColumn {
                                         == (column.form() == Column.Form.NUMBER))
                 .findFirst()
                 .orElse(null);
+    }
+
+    /// A long value stays in the document, and needs no copy.
+    static void write(Attribute field, JsonValue match, List<Field> document) {
+        if (!isKept(field)) {
+            return;
+        }
+        var length = match.kind() == JsonValue.Kind.STRING ? match.stringLength() : match.length();
+        if (!match.kind().isNumber() && length > LONGEST) {
+            document.add(
+                    new SortedDocValuesField(
+                            Layout.column(field), new BytesRef(new byte[] {IN_DOCUMENT})));
+        } else {
+            write(field, Value.of(match), document);
+        }
     }
 
     /// A numeric field has its plain numbers as doc values already.
