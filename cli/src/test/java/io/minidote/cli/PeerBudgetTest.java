@@ -126,7 +126,7 @@ class PeerBudgetTest extends BudgetScenario {
                             merging.probe("GET", "own").toString().contains("in place: writing")
                                     || Files.readString(log).contains("in place,"));
             peer.kill();
-            assumeThat(Files.readString(log)).as("the log at the kill").doesNotContain("in place,");
+            var atKill = Files.readString(log);
             peer = start(peer.place());
             for (var member : List.of(peer, node)) {
                 awaitReply(member, "d", "GETRANGE", "k139", "0", "0");
@@ -134,6 +134,7 @@ class PeerBudgetTest extends BudgetScenario {
                 assertThat(member.probe("DBSIZE").number()).isEqualTo(141);
                 assertWithinBudget(member);
             }
+            assumeThat(atKill).as("the log at the kill").doesNotContain("in place,");
         } finally {
             peer.kill();
         }

@@ -61,8 +61,8 @@ public final class Interleavings {
 
     /// Lincheck allows an interleaving 30 seconds, and has no public setting for that time. The
     /// first interleaving includes the rewriting of classes, which can take longer on a busy
-    /// machine. A further attempt has the rewritten classes, and tries the same interleavings.
-    /// Deadlocks, livelocks and wrong results are other failures, and end the test at once.
+    /// machine. A further attempt runs in a warm JVM, and tries the same interleavings. Deadlocks,
+    /// livelocks and wrong results are other failures, and end the test at once.
     private static void repeatAfterTimeout(Runnable check) {
         for (var attempt = 1; attempt < ATTEMPTS; attempt++) {
             try {
@@ -72,7 +72,7 @@ public final class Interleavings {
                 if (!(failed.getFailure$lincheck() instanceof TimeoutFailure)) {
                     throw failed;
                 }
-                System.err.println("Lincheck has timed out in attempt " + attempt);
+                System.err.println("Lincheck has timed out in attempt " + attempt + ": " + failed);
             }
         }
         check.run();
