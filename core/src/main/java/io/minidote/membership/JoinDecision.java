@@ -217,12 +217,22 @@ public final class JoinDecision {
         elsewhere.values().removeIf(at -> at.plus(silentAfter).isBefore(now));
     }
 
-    public Step step(Phase phase, VectorClock clock, Membership membership, Instant now) {
+    /// @param takesState whether a state is arriving or being loaded. Its cluster stays adopted
+    ///   without greetings: they may wait behind its chunks, and the loading needs no peer
+    public Step step(
+            Phase phase,
+            VectorClock clock,
+            Membership membership,
+            boolean takesState,
+            Instant now) {
         forgetSilent(now);
         var cluster = membership.cluster() == 0 ? adopted : membership.cluster();
         var complete = heardIn(cluster, Phase.COMPLETE);
         if (!complete.isEmpty()) {
             return new Step.Ask(complete.get(attempts++ % complete.size()).from());
+        }
+        if (phase == Phase.EMPTY && takesState) {
+            return new Step.Wait("joining the cluster");
         }
         if (phase == Phase.EMPTY) {
             adopted = 0; // its complete members are silent, and may return without it

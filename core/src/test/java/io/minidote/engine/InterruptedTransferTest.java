@@ -62,10 +62,16 @@ class InterruptedTransferTest extends TransferScenario {
         }
     }
 
+    private static void releaseFiles(Machine machine) {
+        var results = machine.heldResults.toArray(Input[]::new);
+        machine.heldResults.clear();
+        machine.holdFiles = false;
+        machine.step(results);
+    }
+
     private void finish() {
         mend(cluster);
-        donor.holdFiles = false;
-        donor.step(donor.heldResults.toArray(Input[]::new));
+        releaseFiles(donor);
         cluster.settle();
         assertConverged(cluster);
         assertThat(donor.transfers.outgoing).isEmpty();
@@ -105,6 +111,33 @@ class InterruptedTransferTest extends TransferScenario {
     void theReceiverMayBeAwayForMinutes() {
         cluster.isolate("c");
         passSeconds(500);
+        assertFetched(size);
+    }
+
+    /// On a line that has become slow, greetings wait behind the chunks in its buffers.
+    @Test
+    void chunksCountWhileNoGreetingArrives() {
+        cluster.fate =
+                message ->
+                        message.content() instanceof PeerMessage.Hello
+                                ? List.of()
+                                : List.of(message);
+        passSeconds(20);
+        releaseFiles(donor);
+        passSeconds(2);
+        assertThat(adopted(receiver)).isTrue();
+        assertFetched(size);
+    }
+
+    @Test
+    void anOutageWhileTheStateIsLoadedCostsNoByte() {
+        receiver.holdFiles = true;
+        releaseFiles(donor);
+        passSeconds(1);
+        assertThat(fetching().stage()).isEqualTo(Stage.LOADING);
+        cluster.isolate("c");
+        passSeconds(65);
+        releaseFiles(receiver);
         assertFetched(size);
     }
 
