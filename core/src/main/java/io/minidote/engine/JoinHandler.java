@@ -60,12 +60,11 @@ final class JoinHandler {
         if (context.phaseOf(context.membership()) != context.phase) {
             return; // this replica's founding or join is not on disk yet
         }
-        var takesState = context.stateFetcher.isBusy() && context.stateFetcher.waitsFor().isEmpty();
         switch (context.joinDecision.step(
                 context.phase,
                 context.delivered(),
                 context.membership(),
-                takesState,
+                context.stateFetcher.takesState(),
                 context.steadyTime)) {
             case JoinDecision.Step.Wait(var why) -> context.progress(why);
             case JoinDecision.Step.FoundCluster() -> {

@@ -154,7 +154,12 @@ public final class StateFetcher {
     /// Whether the donor has lately sent chunks or said that it is working, or the state is being
     /// loaded or merged.
     public boolean isAdvancing() {
-        return now.isBefore(retriesUntil) || current != null && isBusy() && current.isAnswered();
+        return now.isBefore(retriesUntil) || takesState();
+    }
+
+    /// The same without the time between two attempts.
+    public boolean takesState() {
+        return current != null && isBusy() && current.isAnswered();
     }
 
     /// The peer that was asked for a state and has not sent any of it.

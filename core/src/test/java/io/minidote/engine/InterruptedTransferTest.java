@@ -138,7 +138,20 @@ class InterruptedTransferTest extends TransferScenario {
         cluster.isolate("c");
         passSeconds(65);
         releaseFiles(receiver);
+        passSeconds(1);
+        assertThat(adopted(receiver)).isTrue();
         assertFetched(size);
+    }
+
+    @Test
+    void oneNewClusterIsFoundedIfAllMembersLoseTheirDisks() {
+        cluster.wipe("a", 78);
+        cluster.wipe("b", 79);
+        passSeconds(40);
+        cluster.machine("a").update(increment(1));
+        cluster.settle();
+        assertThat(adopted(receiver)).isTrue();
+        assertConverged(cluster);
     }
 
     @Test
