@@ -3,21 +3,14 @@ package io.minidote.storage;
 import io.minidote.clock.ReplicaId;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 
 /// The data directory of one node, locked by this process: its identity, its log, its snapshots,
 /// and the archived data of earlier replicas.
@@ -38,25 +31,14 @@ public final class DataDirectory implements Closeable {
         MOVED
     }
 
-    private static final String LOCK = "lock";
-    private static final long LOOKING_NANOS = 100_000_000;
-
-    /// The directories that this process has locked. The system's locks belong to processes, and
-    /// closing any channel to a locked file releases the lock. So a second opening in this process
-    /// must not touch the file.
-    private static final Set<Object> HELD = ConcurrentHashMap.newKeySet();
-
     private final Path folder;
-    private final Object key;
-    private final FileChannel lockChannel;
+    private final DirectoryLock lock;
     private final State state;
     private final Succession succession;
 
-    private DataDirectory(
-            Path folder, Object key, FileChannel lockChannel, State state, Succession succession) {
+    private DataDirectory(Path folder, DirectoryLock lock, State state, Succession succession) {
         this.folder = folder;
-        this.key = key;
-        this.lockChannel = lockChannel;
+        this.lock = lock;
         this.state = state;
         this.succession = succession;
     }
@@ -70,16 +52,7 @@ public final class DataDirectory implements Closeable {
         var fresh = new ReplicaId(node, freshIncarnation);
         try {
             makeFolder(folder);
-            var key = key(folder);
-            if (!HELD.add(key)) {
-                throw new UnusableDirectory(folder, "is in use by this very process");
-            }
-            try {
-                return open(folder, key, fresh);
-            } catch (IOException | RuntimeException failed) {
-                HELD.remove(key);
-                throw failed;
-            }
+            return open(folder, fresh);
         } catch (AccessDeniedException denied) {
             throw new UnusableDirectory(
                     folder,
@@ -88,8 +61,8 @@ public final class DataDirectory implements Closeable {
         }
     }
 
-    private static DataDirectory open(Path folder, Object key, ReplicaId fresh) throws IOException {
-        var lockChannel = lock(folder);
+    private static DataDirectory open(Path folder, ReplicaId fresh) throws IOException {
+        var lock = DirectoryLock.take(folder);
         try {
             var ifFresh = new Identity(fresh, machine(), inode(folder), List.of(), false);
             var folders = new FileFolders(folder);
@@ -100,9 +73,9 @@ public final class DataDirectory implements Closeable {
                 closeToOthers(folder);
             }
             var succession = Succession.open(folders, ifFresh);
-            return new DataDirectory(folder, key, lockChannel, state, succession);
-        } catch (IOException | RuntimeException failed) {
-            lockChannel.close();
+            return new DataDirectory(folder, lock, state, succession);
+        } catch (Throwable failed) {
+            lock.close();
             throw failed;
         }
     }
@@ -121,62 +94,7 @@ public final class DataDirectory implements Closeable {
 
     /// Whether a node is running on the directory. Changes nothing.
     public static boolean isInUse(Path folder) throws IOException {
-        var path = folder.resolve(LOCK);
-        if (!Files.isReadable(path)) {
-            return false;
-        }
-        if (HELD.contains(key(folder))) {
-            return true;
-        }
-        try (var channel = FileChannel.open(path, StandardOpenOption.READ);
-                var lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
-            return lock == null;
-        }
-    }
-
-    private static Object key(Path folder) throws IOException {
-        return Files.getAttribute(folder.toRealPath(), "unix:dev") + ":" + inode(folder);
-    }
-
-    private static FileChannel lock(Path folder) throws IOException {
-        var path = folder.resolve(LOCK);
-        var channel =
-                FileChannel.open(
-                        path,
-                        Set.of(
-                                StandardOpenOption.CREATE,
-                                StandardOpenOption.READ,
-                                StandardOpenOption.WRITE),
-                        PosixFilePermissions.asFileAttribute(
-                                PosixFilePermissions.fromString("rw-------")));
-        if (channel.tryLock() == null && !isFreeSoon(channel)) {
-            channel.close();
-            var holder = Files.readString(path).strip();
-            throw new UnusableDirectory(
-                    folder,
-                    "is in use by another process"
-                            + (holder.matches("[0-9]+") ? ", pid " + holder : ""));
-        }
-        tellHolder(channel);
-        return channel;
-    }
-
-    /// Whether the lock is free within a moment: a call of [#isInUse] takes it briefly.
-    private static boolean isFreeSoon(FileChannel channel) throws IOException {
-        LockSupport.parkNanos(LOOKING_NANOS);
-        return channel.tryLock() != null;
-    }
-
-    /// Writes the id of this process into the lock file, over that of the last one, so that a full
-    /// disk has room for it. If that fails, the lock is held all the same.
-    private static void tellHolder(FileChannel lock) {
-        var pid = (ProcessHandle.current().pid() + "\n").getBytes(StandardCharsets.US_ASCII);
-        try {
-            lock.write(ByteBuffer.wrap(pid), 0);
-            lock.truncate(pid.length);
-        } catch (IOException _) {
-            // The next process learns that the folder is in use, but not by which process.
-        }
+        return DirectoryLock.isTaken(folder);
     }
 
     private static State state(Path folder, Identity found, Identity ifFresh)
@@ -199,7 +117,7 @@ public final class DataDirectory implements Closeable {
         try (var paths = Files.newDirectoryStream(folder)) {
             paths.forEach(path -> names.add(path.getFileName().toString()));
         }
-        names.remove(LOCK);
+        names.remove(DirectoryLock.FILE);
         names.remove(Succession.NEW_IDENTITY);
         names.remove("lost+found");
         if (!names.isEmpty()) {
@@ -282,8 +200,7 @@ public final class DataDirectory implements Closeable {
 
     @Override
     public void close() throws IOException {
-        lockChannel.close();
-        HELD.remove(key);
+        lock.close();
     }
 
     private static String inode(Path folder) throws IOException {

@@ -3,6 +3,7 @@ package io.minidote.storage;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
@@ -15,8 +16,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
 
-/// A file descriptor of Linux. The JDK cannot tell whether another process has a file open, and
-/// cannot remove a file from the page cache.
+/// A file descriptor of Linux. The JDK cannot tell whether another process has a file open, cannot
+/// remove a file from the page cache, and has no lock that belongs to a descriptor.
 final class LinuxFile {
     /// The constants below have other values on other architectures.
     private static final boolean IS_SUPPORTED =
@@ -28,16 +29,19 @@ final class LinuxFile {
     private static final int O_WRONLY = 1;
     private static final int O_CLOEXEC = 0x80000;
     private static final int F_SETSIG = 10;
+    private static final int F_OFD_SETLK = 37;
     private static final int F_SETLEASE = 1024;
     private static final int F_WRLCK = 1;
     private static final int F_UNLCK = 2;
     private static final int SIGURG = 23;
     private static final int POSIX_FADV_DONTNEED = 4;
+    private static final int FLOCK_BYTES = 32;
 
     /// Loaded at the first call.
     private static final class Libc {
         static final MethodHandle OPEN = function("open", true, ADDRESS, JAVA_INT);
         static final MethodHandle FCNTL = function("fcntl", true, JAVA_INT, JAVA_INT, JAVA_INT);
+        static final MethodHandle LOCK = function("fcntl", true, JAVA_INT, JAVA_INT, ADDRESS);
         static final MethodHandle TRUNCATE = function("ftruncate", false, JAVA_INT, JAVA_LONG);
         static final MethodHandle SYNC = function("fdatasync", false, JAVA_INT);
         static final MethodHandle ADVISE =
@@ -70,6 +74,35 @@ final class LinuxFile {
     /// Empty on another system, without native access, and after an error.
     static Optional<LinuxFile> openForWriting(Path path) {
         return open(path, O_WRONLY);
+    }
+
+    /// Locks a whole file until [#unlockAndClose]. This lock and the JDK's exclude each other.
+    ///
+    /// @return empty if it has a holder, or as [#openForWriting]
+    static Optional<LinuxFile> lock(Path path) {
+        var file = openForWriting(path);
+        if (file.isPresent() && !file.get().setLock(F_WRLCK)) {
+            file.get().close();
+            return Optional.empty();
+        }
+        return file;
+    }
+
+    /// A child process that is starting shares the descriptor, so closing is not enough.
+    void unlockAndClose() {
+        var _ = setLock(F_UNLCK);
+        close();
+    }
+
+    private boolean setLock(int type) {
+        return call(() -> {
+            try (var arena = Arena.ofConfined()) {
+                var range = arena.allocate(FLOCK_BYTES, Long.BYTES); // zeros: all bytes
+                range.set(JAVA_SHORT, 0, (short) type);
+                return (int) Libc.LOCK.invokeExact(descriptor, F_OFD_SETLK, range);
+            }
+        })
+                == 0;
     }
 
     /// Removes the synced pages of a range from the page cache, where that is possible.
