@@ -23,8 +23,10 @@ import io.minidote.state.StrongKeys;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.LongPredicate;
 
@@ -63,6 +65,7 @@ public final class InteractiveTransaction implements Writing {
         }
     }
 
+    private final View view;
     private final TransactionBuilder builder;
     private final List<Change<?, ?, ?>> changes = new ArrayList<>();
 
@@ -75,6 +78,7 @@ public final class InteractiveTransaction implements Writing {
     /// @param time the time that decides which content has expired
     /// @param room whether the process has room for this many more bytes
     public InteractiveTransaction(ReplicaId self, View view, HybridTime time, LongPredicate room) {
+        this.view = view;
         var first = new Dot(self, view.clock().get(self) + 1);
         var now = time.max(view.time());
         builder =
@@ -165,6 +169,24 @@ public final class InteractiveTransaction implements Writing {
             changes.add(new Change<>(key, operation));
         }
         return prepared;
+    }
+
+    /// The keys of a bucket without its changes.
+    public Bucket unchangedKeys(Bytes bucket) {
+        return view.objects().bucket(bucket, builder.time());
+    }
+
+    /// The keys of a bucket that it has changed, each with whether clients would now see it. This
+    /// does not count as a read.
+    public Map<Bytes, Boolean> changedKeys(Bytes bucket) {
+        var keys = new LinkedHashMap<Bytes, Boolean>();
+        for (var change : changes) {
+            if (change.key().bucket().equals(bucket)) {
+                keys.computeIfAbsent(
+                        change.key().key(), key -> !builder.types(bucket, key).isEmpty());
+            }
+        }
+        return keys;
     }
 
     /// Whether it changes nothing.

@@ -1,6 +1,7 @@
 package io.minidote.replica;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.Key;
 
 /// Objects that a watch is about, of any type.
@@ -12,6 +13,10 @@ public sealed interface Watched {
 
     /// Everything in a bucket.
     record OfBucket(Bytes bucket) implements Watched {
+        public OfBucket {
+            NullCheck.of(bucket, "bucket");
+        }
+
         @Override
         public boolean has(Key<?, ?, ?> object) {
             return object.bucket().equals(bucket);
@@ -20,6 +25,11 @@ public sealed interface Watched {
 
     /// Everything in a bucket whose key begins like this.
     record OfPrefix(Bytes bucket, Bytes prefix) implements Watched {
+        public OfPrefix {
+            NullCheck.of(bucket, "bucket");
+            NullCheck.of(prefix, "prefix");
+        }
+
         @Override
         public boolean has(Key<?, ?, ?> object) {
             var length = prefix.length();
@@ -31,6 +41,11 @@ public sealed interface Watched {
 
     /// Everything under one key.
     record OfKey(Bytes bucket, Bytes key) implements Watched {
+        public OfKey {
+            NullCheck.of(bucket, "bucket");
+            NullCheck.of(key, "key");
+        }
+
         @Override
         public boolean has(Key<?, ?, ?> object) {
             return object.bucket().equals(bucket) && object.key().equals(key);

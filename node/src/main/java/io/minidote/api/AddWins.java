@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.AddWinsSet;
 import java.util.SortedSet;
 
@@ -13,14 +14,28 @@ public final class AddWins {
         this.place = place;
     }
 
+    /// This set with elements of a program's class.
+    public <T> TypedSet<T> as(Codec<T> codec) {
+        return new TypedSet<>(
+                new TypedSet.Stored<>(
+                        place,
+                        AddWinsSet.Operation.Add::new,
+                        AddWinsSet.Operation.Remove::new,
+                        new AddWinsSet.Operation.Reset(),
+                        AddWinsSet::contains,
+                        AddWinsSet::size,
+                        AddWinsSet::value),
+                codec);
+    }
+
     /// @param elements one or more
     public void add(String... elements) {
-        place.update(new AddWinsSet.Operation.Add(TextBytes.bytes(elements)));
+        place.update(new AddWinsSet.Operation.Add(NullCheck.bytes(elements, "elements")));
     }
 
     /// @param elements one or more
     public void remove(String... elements) {
-        place.update(new AddWinsSet.Operation.Remove(TextBytes.bytes(elements)));
+        place.update(new AddWinsSet.Operation.Remove(NullCheck.bytes(elements, "elements")));
     }
 
     public void reset() {
@@ -28,7 +43,7 @@ public final class AddWins {
     }
 
     public boolean contains(String element) {
-        return place.read().contains(Bytes.of(element));
+        return place.read().contains(NullCheck.bytes(element, "element"));
     }
 
     public int size() {

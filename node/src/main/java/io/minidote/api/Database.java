@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
@@ -23,9 +24,11 @@ import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.replica.Change;
+import io.minidote.replica.Watched;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Objects by bucket and key, each with the operations of its type.
 ///
@@ -48,6 +51,25 @@ public abstract sealed class Database permits Minidote, Session, Transaction, Ea
         update(List.of(new Change<>(key, operation)));
     }
 
+    /// The keys of a bucket that begin with a prefix, in no meaningful order. With shards, these
+    /// are the keys of this shard.
+    ///
+    /// The stream is lazy, and shows the moment of this call. It keeps that moment's data in memory
+    /// until it ends or is closed. It examines every key of the bucket.
+    ///
+    /// @param prefix empty for all keys
+    public Stream<String> keys(String bucket, String prefix) {
+        return keys(NullCheck.bytes(bucket, "bucket"), NullCheck.bytes(prefix, "prefix"))
+                .map(Bytes::text);
+    }
+
+    /// The same for keys that are no UTF-8 text.
+    public Stream<Bytes> keys(Bytes bucket, Bytes prefix) {
+        return scan(new Watched.OfPrefix(bucket, prefix));
+    }
+
+    abstract Stream<Bytes> scan(Watched.OfPrefix keys);
+
     /// Reads and updates one object without another update in between. For a strong key the group
     /// orders that. The function may run several times.
     ///
@@ -57,7 +79,7 @@ public abstract sealed class Database permits Minidote, Session, Transaction, Ea
 
     private <S extends Crdt<S, O, E>, O, E> ObjectPlace<S, O> place(
             String bucket, String name, DataType<S, O, E> type) {
-        var key = new Key<>(Bytes.of(bucket), Bytes.of(name), type);
+        var key = new Key<>(NullCheck.bytes(bucket, "bucket"), NullCheck.bytes(name, "key"), type);
         return new ObjectPlace<>() {
             @Override
             public S read() {
@@ -80,6 +102,11 @@ public abstract sealed class Database permits Minidote, Session, Transaction, Ea
                             }
                             return holds;
                         });
+            }
+
+            @Override
+            public String toString() {
+                return key.toString();
             }
         };
     }

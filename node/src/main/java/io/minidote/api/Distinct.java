@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.HyperLogLog;
 
 /// A `hyperloglog`: about how many different elements were added.
@@ -12,7 +13,7 @@ public final class Distinct {
     }
 
     public void add(String... elements) {
-        place.update(new HyperLogLog.Operation.Add(TextBytes.bytes(elements)));
+        place.update(new HyperLogLog.Operation.Add(NullCheck.bytes(elements, "elements")));
     }
 
     /// Lets the elements count, too, that another one has seen.

@@ -1,12 +1,15 @@
 package io.minidote.api;
 
+import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
+import io.minidote.replica.Watched;
 import io.minidote.state.View;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// All objects as they were at an earlier moment. Holds on to their memory for as long as it is
 /// held itself.
@@ -35,6 +38,12 @@ public final class Earlier extends Database {
     @Override
     public void update(List<Change<?, ?, ?>> changes) {
         throw refusal();
+    }
+
+    @Override
+    Stream<Bytes> scan(Watched.OfPrefix keys) {
+        slots.demand(keys);
+        return KeyScan.of(view, keys.bucket(), keys.prefix());
     }
 
     @Override

@@ -19,6 +19,11 @@ public final class Entries extends Fields {
         this.place = place;
     }
 
+    /// The strings of this map, with keys and values of a program's classes.
+    public <K, V> TypedMap<K, V> as(Codec<K> keys, Codec<V> values) {
+        return new TypedMap<>(place, keys, values);
+    }
+
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Field<S, O, E> field) {
         return place.read().get(field);

@@ -1,6 +1,6 @@
 package io.minidote.api;
 
-import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -35,8 +35,8 @@ public abstract sealed class Fields permits Entries, GrowingEntries {
     public abstract int size();
 
     final <S extends Crdt<S, O, E>, O, E> ObjectPlace<S, O> place(
-            String key, DataType<S, O, E> type) {
-        var field = new Field<>(Bytes.of(key), type);
+            String name, DataType<S, O, E> type) {
+        var field = new Field<>(NullCheck.bytes(name, "field"), type);
         return new ObjectPlace<>() {
             @Override
             public S read() {
@@ -51,6 +51,11 @@ public abstract sealed class Fields permits Entries, GrowingEntries {
             @Override
             public boolean updateIf(Predicate<S> condition, O operation) {
                 return Fields.this.updateIf(field, condition, operation);
+            }
+
+            @Override
+            public String toString() {
+                return "the field " + field;
             }
         };
     }

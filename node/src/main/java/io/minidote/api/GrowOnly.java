@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.GrowOnlySet;
 import java.util.SortedSet;
 
@@ -15,11 +16,11 @@ public final class GrowOnly {
 
     /// @param elements one or more
     public void add(String... elements) {
-        place.update(new GrowOnlySet.Operation.Add(TextBytes.bytes(elements)));
+        place.update(new GrowOnlySet.Operation.Add(NullCheck.bytes(elements, "elements")));
     }
 
     public boolean contains(String element) {
-        return place.read().contains(Bytes.of(element));
+        return place.read().contains(NullCheck.bytes(element, "element"));
     }
 
     public int size() {

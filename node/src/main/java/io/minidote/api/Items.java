@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.Sequence;
 import java.util.List;
 
@@ -14,14 +15,20 @@ public final class Items {
         this.place = place;
     }
 
+    /// This list with elements of a program's class.
+    public <T> TypedList<T> as(Codec<T> codec) {
+        return new TypedList<>(place, codec);
+    }
+
     /// @param elements one or more
     public void insert(long index, String... elements) {
-        place.update(Sequence.Operation.Insert.elements(index, TextBytes.bytes(elements)));
+        place.update(
+                Sequence.Operation.Insert.elements(index, NullCheck.bytes(elements, "elements")));
     }
 
     /// @param text one or more characters, each of which becomes an element
     public void insertText(long index, String text) {
-        place.update(Sequence.Operation.Insert.text(index, text));
+        place.update(Sequence.Operation.Insert.text(index, NullCheck.of(text, "text")));
     }
 
     /// As many of `count` elements as there are.
@@ -30,7 +37,7 @@ public final class Items {
     }
 
     public void set(long index, String element) {
-        place.update(new Sequence.Operation.Set(index, Bytes.of(element)));
+        place.update(new Sequence.Operation.Set(index, NullCheck.bytes(element, "element")));
     }
 
     /// Puts as many of `count` elements as there are before the one that now has the index `to`.

@@ -2,14 +2,13 @@ package io.minidote.api;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
+import io.minidote.base.NullCheck;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.execution.InteractiveTransaction;
 import io.minidote.limit.Allowance;
 import io.minidote.limit.Limit;
-import io.minidote.link.MemoryNetwork;
-import io.minidote.link.PeerAddress;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.node.Administration;
 import io.minidote.node.Configuration;
@@ -41,6 +40,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -92,45 +92,46 @@ public final class Minidote extends Database implements AutoCloseable {
 
     /// One replica, alone, which keeps its data in memory and forgets it when it is closed.
     public static Minidote inMemory() {
-        return inMemory(List.of(Configuration.defaults().get(Setting.NODE_NAME))).getFirst();
+        return inMemory(Configuration.defaults());
+    }
+
+    /// The same with settings, such as `memory.max` or `strong.keys`. The replica has no files and
+    /// no peers, so `data.dir`, `nodes` and `join` have no effect.
+    public static Minidote inMemory(Configuration configuration) {
+        var name = NullCheck.of(configuration, "configuration").get(Setting.NODE_NAME);
+        return inMemory(List.of(name), configuration).getFirst();
     }
 
     /// A cluster of replicas in memory, one of each name, joined within this process. They serve.
     public static List<Minidote> inMemory(List<String> names) {
-        var nodes = new ArrayList<PeerAddress>();
-        for (var name : names) {
-            nodes.add(new PeerAddress(name, "memory", nodes.size() + 1));
-        }
-        var network = new MemoryNetwork();
-        var opened = new ArrayList<Minidote>();
-        for (var name : names) {
-            var configuration =
-                    Configuration.defaults()
-                            .with(Setting.NODES, nodes)
-                            .with(Setting.NODE_NAME, name)
-
-                            // A replica that a test has cut off waits half of it in close().
-                            .with(Setting.SHUTDOWN_TIMEOUT, Duration.ofSeconds(2))
-                            .with(Setting.TEST_FAULTS, true);
-            try {
-                opened.add(new Minidote(Node.inMemory(configuration, network)));
-            } catch (IOException impossible) {
-                throw new IllegalStateException("memory does not fail", impossible);
-            }
-            if (opened.size() == 1) {
-                opened.getFirst().node().found(); // nothing exists that it would have to wait for
-            }
-        }
-        opened.forEach(Minidote::awaitOrClose);
-        return List.copyOf(opened);
+        return inMemory(names, Configuration.defaults());
     }
 
-    private void awaitOrClose() {
+    /// The same with settings for all replicas, as in [#inMemory(Configuration)].
+    public static List<Minidote> inMemory(List<String> names, Configuration configuration) {
+        return MemoryCluster.open(
+                NullCheck.copy(names, "names"), NullCheck.of(configuration, "configuration"));
+    }
+
+    void awaitOrClose() {
         try {
             awaitServing(IN_MEMORY_FORMS);
         } catch (NotDone failed) {
             close();
             throw failed;
+        }
+        awaitStrongKeys();
+    }
+
+    /// A node adds the patterns of `strong.keys` just after it begins to serve. A program's first
+    /// call may need them.
+    private void awaitStrongKeys() {
+        var wanted = node.configuration().get(Setting.STRONG_KEYS);
+        var end = System.nanoTime() + node.configuration().get(Setting.STRONG_TIMEOUT).toNanos();
+        while (!wanted.stream().allMatch(node.view().strong()::has)
+                && System.nanoTime() - end < 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }
 
@@ -425,6 +426,12 @@ public final class Minidote extends Database implements AutoCloseable {
     @Override
     public void update(List<Change<?, ?, ?>> changes) {
         updateObjects(changes, VectorClock.EMPTY);
+    }
+
+    @Override
+    Stream<Bytes> scan(Watched.OfPrefix keys) {
+        slots.demand(keys);
+        return KeyScan.of(view(VectorClock.EMPTY), keys.bucket(), keys.prefix());
     }
 
     @Override

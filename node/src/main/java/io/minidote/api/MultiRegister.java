@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.MultiValueRegister;
 import java.util.List;
 
@@ -14,7 +15,7 @@ public final class MultiRegister {
     }
 
     public void assign(String value) {
-        place.update(new MultiValueRegister.Operation.Assign(Bytes.of(value)));
+        place.update(new MultiValueRegister.Operation.Assign(NullCheck.bytes(value, "value")));
     }
 
     public void reset() {

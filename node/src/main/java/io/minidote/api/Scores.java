@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.ScoredSet;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -17,12 +18,18 @@ public final class Scores {
         this.place = place;
     }
 
+    /// This sorted set with members of a program's class.
+    public <T> TypedSortedSet<T> as(Codec<T> codec) {
+        return new TypedSortedSet<>(place, codec);
+    }
+
     /// Puts the member in, or gives it another score.
     ///
     /// @param score any but NaN
     public void add(String member, double score) {
         place.update(
-                new ScoredSet.Operation.Add(Map.of(Bytes.of(member), new ScoredSet.Score(score))));
+                new ScoredSet.Operation.Add(
+                        Map.of(NullCheck.bytes(member, "member"), new ScoredSet.Score(score))));
     }
 
     /// Gives the member this score where that is greater than the one it has, or where it has none.
@@ -52,17 +59,18 @@ public final class Scores {
     private void addIf(ScoredSet.Condition condition, String member, double score) {
         place.update(
                 new ScoredSet.Operation.AddIf(
-                        condition, Map.of(Bytes.of(member), new ScoredSet.Score(score))));
+                        condition,
+                        Map.of(NullCheck.bytes(member, "member"), new ScoredSet.Score(score))));
     }
 
     /// Adds to the score of the member, which is 0 where it is not in the set.
     public void increase(String member, double by) {
-        place.update(new ScoredSet.Operation.Increase(Bytes.of(member), by));
+        place.update(new ScoredSet.Operation.Increase(NullCheck.bytes(member, "member"), by));
     }
 
     /// @param members one or more
     public void remove(String... members) {
-        place.update(new ScoredSet.Operation.Remove(TextBytes.bytes(members)));
+        place.update(new ScoredSet.Operation.Remove(NullCheck.bytes(members, "members")));
     }
 
     public void reset() {
@@ -76,14 +84,14 @@ public final class Scores {
     /// Nothing where the member is not in the set.
     public OptionalDouble score(String member) {
         return place.read()
-                .find(Bytes.of(member))
+                .find(NullCheck.bytes(member, "member"))
                 .map(scored -> OptionalDouble.of(scored.score()))
                 .orElseGet(OptionalDouble::empty);
     }
 
     /// How many members stand before it; nothing where it is not in the set.
     public OptionalInt rank(String member) {
-        return place.read().rank(Bytes.of(member));
+        return place.read().rank(NullCheck.bytes(member, "member"));
     }
 
     /// The lowest score first.

@@ -1,12 +1,15 @@
 package io.minidote.api;
 
+import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.replica.Change;
 import io.minidote.replica.RequestId;
+import io.minidote.replica.Watched;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// A client's requests, one after another: each sees all that the session has seen and done before.
 ///
@@ -56,6 +59,14 @@ public final class Session extends Database {
     /// VectorClock, RequestId)].
     public void update(List<Change<?, ?, ?>> changes, RequestId request) {
         saw(database.updateObjects(changes, clock(), request));
+    }
+
+    @Override
+    Stream<Bytes> scan(Watched.OfPrefix keys) {
+        database.slots.demand(keys);
+        var view = database.view(clock());
+        saw(view.clock());
+        return KeyScan.of(view, keys.bucket(), keys.prefix());
     }
 
     @Override

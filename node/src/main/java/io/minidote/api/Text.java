@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.BitField;
 import io.minidote.crdt.Decimal;
 import io.minidote.crdt.Edit;
@@ -16,8 +17,13 @@ public final class Text {
         this.place = place;
     }
 
+    /// This string as a value of a program's class.
+    public <T> TypedValue<T> as(Codec<T> codec) {
+        return new TypedValue<>(place, StringValue.Operation.Assign::new, this::reset, codec);
+    }
+
     public void assign(String text) {
-        place.update(new StringValue.Operation.Assign(Bytes.of(text)));
+        place.update(new StringValue.Operation.Assign(NullCheck.bytes(text, "text")));
     }
 
     /// Assigns unless the string exists. At a strong key one caller of all replicas succeeds. At
@@ -26,7 +32,8 @@ public final class Text {
     /// @return whether it has assigned
     public boolean assignIfAbsent(String text) {
         return place.updateIf(
-                present -> !present.exists(), new StringValue.Operation.Assign(Bytes.of(text)));
+                present -> !present.exists(),
+                new StringValue.Operation.Assign(NullCheck.bytes(text, "text")));
     }
 
     /// @param n may be negative
@@ -49,12 +56,12 @@ public final class Text {
     }
 
     public void append(String text) {
-        place.update(new Edit.Append(Bytes.of(text)));
+        place.update(new Edit.Append(NullCheck.bytes(text, "text")));
     }
 
     /// Writes over the bytes from `offset` on; zero bytes fill the gap where there is one.
     public void setRange(long offset, String text) {
-        place.update(new Edit.SetRange(offset, Bytes.of(text)));
+        place.update(new Edit.SetRange(offset, NullCheck.bytes(text, "text")));
     }
 
     /// @param offset counts bits from 0, which is the highest of the first byte
@@ -81,5 +88,10 @@ public final class Text {
     /// Empty where the string does not exist.
     public Bytes value() {
         return place.read().value();
+    }
+
+    /// False if the string is missing, and true if it is empty.
+    public boolean exists() {
+        return place.read().exists();
     }
 }

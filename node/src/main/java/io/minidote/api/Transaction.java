@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
@@ -9,12 +10,14 @@ import io.minidote.replica.Change;
 import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
 import io.minidote.replica.RequestId;
+import io.minidote.replica.Watched;
 import io.minidote.shard.Slots;
 import io.minidote.state.TakenBack;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /// An interactive transaction: sees one moment and what it has done itself, and happens as a whole
 /// when it is committed.
@@ -112,6 +115,23 @@ public final class Transaction extends Database implements AutoCloseable {
             throw new NotDone.Refused(change.key() + ": " + why);
         }
         heap += 2 * size.heap();
+    }
+
+    @Override
+    Stream<Bytes> scan(Watched.OfPrefix keys) {
+        requireOpen();
+        database.slots.demand(keys);
+        try {
+            var changed = sketch.changedKeys(keys.bucket());
+            return Stream.concat(
+                    changed.keySet().stream()
+                            .filter(key -> key.startsWith(keys.prefix()))
+                            .filter(key -> changed.getOrDefault(key, false)),
+                    KeyScan.of(() -> sketch.unchangedKeys(keys.bucket()), keys.prefix())
+                            .filter(key -> !changed.containsKey(key)));
+        } catch (TakenBack ended) {
+            throw new NotDone.Busy("limit.old-versions", ended.why());
+        }
     }
 
     @Override

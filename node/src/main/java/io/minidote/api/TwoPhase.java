@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.TwoPhaseSet;
 import java.util.SortedSet;
 
@@ -15,16 +16,16 @@ public final class TwoPhase {
 
     /// @param elements one or more
     public void add(String... elements) {
-        place.update(new TwoPhaseSet.Operation.Add(TextBytes.bytes(elements)));
+        place.update(new TwoPhaseSet.Operation.Add(NullCheck.bytes(elements, "elements")));
     }
 
     /// @param elements one or more
     public void remove(String... elements) {
-        place.update(new TwoPhaseSet.Operation.Remove(TextBytes.bytes(elements)));
+        place.update(new TwoPhaseSet.Operation.Remove(NullCheck.bytes(elements, "elements")));
     }
 
     public boolean contains(String element) {
-        return place.read().contains(Bytes.of(element));
+        return place.read().contains(NullCheck.bytes(element, "element"));
     }
 
     public int size() {

@@ -1,0 +1,66 @@
+package io.minidote.api;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.link.MemoryNetwork;
+import io.minidote.link.PeerAddress;
+import io.minidote.node.Configuration;
+import io.minidote.node.Node;
+import io.minidote.node.Setting;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+
+/// Opens replicas that keep their data in memory, and reach only each other.
+final class MemoryCluster {
+
+    /// A replica that a test has cut off waits half of this in `close()`.
+    private static final Duration SHUTDOWN = Duration.ofSeconds(2);
+
+    private MemoryCluster() {}
+
+    /// Returns when all replicas serve. After a failure none stays open.
+    static List<Minidote> open(List<String> names, Configuration given) {
+        var nodes = addresses(names);
+        var common = given.with(Setting.JOIN_EXPECT, 0).with(Setting.JOIN, List.of());
+        common = unlessSet(common, Setting.SHUTDOWN_TIMEOUT, SHUTDOWN);
+        common = unlessSet(common, Setting.TEST_FAULTS, true);
+        var network = new MemoryNetwork();
+        var opened = new ArrayList<Minidote>();
+        try {
+            for (var name : names) {
+                var own = common.with(Setting.NODES, nodes).with(Setting.NODE_NAME, name);
+                opened.add(Minidote.over(Node.inMemory(own, network)));
+                if (opened.size() == 1) {
+                    opened.getFirst().node().found(); // no other replica has data
+                }
+            }
+            opened.forEach(Minidote::awaitOrClose);
+            return List.copyOf(opened);
+        } catch (IOException | RuntimeException failed) {
+            opened.forEach(Minidote::close);
+            throw failed instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new IllegalStateException(failed.getMessage(), failed);
+        }
+    }
+
+    private static List<PeerAddress> addresses(List<String> names) {
+        if (!names.stream().allMatch(ReplicaId::isName)
+                || new HashSet<>(names).size() < names.size()) {
+            throw new IllegalArgumentException(
+                    "names must differ, and have 1 to %d letters, digits, dots, dashes or underscores each: %s"
+                            .formatted(ReplicaId.MAX_NAME_LENGTH, names));
+        }
+        var nodes = new ArrayList<PeerAddress>();
+        for (var name : names) {
+            nodes.add(new PeerAddress(name, "memory", nodes.size() + 1));
+        }
+        return nodes;
+    }
+
+    private static <T> Configuration unlessSet(Configuration given, Setting<T> setting, T value) {
+        return given.isSet(setting) ? given : given.with(setting, value);
+    }
+}
