@@ -160,11 +160,9 @@ class ChangingNodesTest {
     @Test
     void anUpgradedNodeWaitsForOneOfTheEarlierRelease() throws Exception {
         var build =
-                new Surroundings(List.of(), Optional.of(Released.FOURTH.requireJar().toString()));
+                new Surroundings(List.of(), Optional.of(Released.FIRST.requireJar().toString()));
         var place = LocalCluster.place(folder, "n0", ports.get(4), ports.get(0));
-        var earlier =
-                NodeProcess.start(
-                        place, build, 4, List.of("--nodes", members, "--found", "--http-port=off"));
+        var earlier = NodeProcess.start(place, build, 4, List.of("--nodes", members, "--found"));
         try {
             earlier.awaitServing(SOON);
             try (var there = earlier.connect(SOON)) {

@@ -11,6 +11,8 @@ import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
 import io.minidote.local.Surroundings;
+import io.minidote.programs.Cases;
+import io.minidote.programs.OnlyLong;
 import io.minidote.torture.verdict.Agreement;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,7 +31,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -38,10 +39,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.json.JsonMapper;
 
 /// A cluster of an earlier release is upgraded node by node, while clients write at each node. The
 /// first and the last node begin as processes of that release. The second joins the mixed cluster.
+/// Before the last upgrade, the first node is rolled back once.
 @Timeout(600)
 @Tag("slow")
 class MixedReleasesTest {
@@ -61,10 +64,14 @@ class MixedReleasesTest {
     @TempDir private Path folder;
 
     private final Map<Integer, NodeProcess> earlier = new TreeMap<>();
-    private final List<NodeInTest> upgraded = new ArrayList<>();
+    private final Map<Integer, NodeInTest> upgraded = new TreeMap<>();
     private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
     private final ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor();
     private final Set<Integer> members = new TreeSet<>(FOUNDERS);
+
+    /// Those of the nodes that begin as processes of the release.
+    private final List<String> arguments = new ArrayList<>();
+
     private List<NodePlace> places = List.of();
     private int drawn;
     private volatile boolean writing;
@@ -76,7 +83,7 @@ class MixedReleasesTest {
         for (var node : earlier.values()) {
             node.kill();
         }
-        upgraded.forEach(node -> clients.execute(node::close));
+        upgraded.values().forEach(node -> clients.execute(node::close));
         clients.close();
     }
 
@@ -90,6 +97,8 @@ class MixedReleasesTest {
                     .contains("accepts at most 8388608");
         }
         earlierNodeReadsEveryTypeFromAnUpgradedOne(Released.FIRST);
+        rollBack(Released.FIRST);
+        upgrade(0);
         upgrade(LAST);
         awaitNewFormats();
         largeValueReachesTheLastNode(20_000_000);
@@ -97,6 +106,7 @@ class MixedReleasesTest {
     }
 
     @Test
+    @OnlyLong
     void secondReleaseIsUpgradedAndItsFormatsStayInUse() throws Exception {
         start(Released.SECOND, "--http-port=off", "--script-timeout=60s");
         awaitNewFormats();
@@ -105,14 +115,9 @@ class MixedReleasesTest {
             assertThat(upgradeStatus(i)).contains("\"complete\":false,\"level\":1");
             assertThat(upgradeStatus(LAST)).contains("\"complete\":true");
         }
-        if (Boolean.getBoolean("minidote.long")) {
-            earlierNodeReadsEveryTypeFromAnUpgradedOne(Released.SECOND);
-            try (var connection = connect(LAST)) {
-                Transcript.of(Released.SECOND, "updates").check(connection);
-            }
-        } else {
-            send(0, oneKeyOfEachKind("writes.redis"));
-            send(LAST, oneKeyOfEachKind("updates.redis"));
+        earlierNodeReadsEveryTypeFromAnUpgradedOne(Released.SECOND);
+        try (var connection = connect(LAST)) {
+            Transcript.of(Released.SECOND, "updates").check(connection);
         }
         statesAreEqual();
         largeValueReachesTheLastNode(9_000_000);
@@ -122,7 +127,7 @@ class MixedReleasesTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"THIRD", "FOURTH", "FIFTH"})
+    @MethodSource
     void laterReleaseIsUpgradedAndItsStrongKeysStayStrong(Released release) throws Exception {
         start(release, "--http-port=off", "--script-timeout=60s");
         awaitNewFormats();
@@ -135,6 +140,9 @@ class MixedReleasesTest {
             eachNodeDrawsTheNextNumber();
         }
         earlierNodeReadsEveryTypeFromAnUpgradedOne(release);
+        rollBack(release);
+        eachNodeDrawsTheNextNumber();
+        upgrade(0);
         try (var connection = connect(LAST)) {
             Transcript.of(release, "updates").check(connection);
         }
@@ -147,14 +155,41 @@ class MixedReleasesTest {
         noWriteIsLost();
     }
 
+    static List<Released> laterReleaseIsUpgradedAndItsStrongKeysStayStrong() {
+        return Cases.first(1, Released.SIXTH, Released.FIFTH, Released.FOURTH, Released.THIRD);
+    }
+
+    /// The first node returns to the release. That reads today's snapshot, the log behind it and
+    /// the other files, and continues as the same replica.
+    private void rollBack(Released release) throws Exception {
+        var replica = replica(0);
+        call(0, "SAVE").text();
+        everyNodeSeesWhatEachWrites();
+        upgraded.remove(0).close();
+        earlier.put(0, NodeProcess.start(places.getFirst(), build(release), NODES, arguments));
+        earlier.get(0).awaitServing(SOON);
+        assertThat(replica(0)).isEqualTo(replica);
+        assertThat(places.getFirst().log()).content().doesNotContain("passed over");
+        try (var connection = connect(0)) {
+            Transcript.of(release, "reads").check(connection);
+        }
+        everyNodeSeesWhatEachWrites();
+        noWriteIsLost();
+    }
+
+    private String replica(int index) throws IOException {
+        var status = call(index, "MINIDOTE.ADMIN", "status", "--json").text();
+        return JsonMapper.shared().readTree(status).required("replica").asString();
+    }
+
     private void earlierNodeJoinsWithAnEmptyDisk(Released release) throws Exception {
         earlier.get(LAST).kill();
         Folders.delete(places.get(LAST).data());
-        var arguments =
+        var joining =
                 List.of(
                         "--http-port=off",
                         "--join=" + NodePlace.HOST + ":" + places.getFirst().peerPort());
-        earlier.put(LAST, NodeProcess.start(places.get(LAST), build(release), NODES, arguments));
+        earlier.put(LAST, NodeProcess.start(places.get(LAST), build(release), NODES, joining));
         earlier.get(LAST).awaitServing(SOON);
         everyNodeSeesWhatEachWrites();
         statesAreEqual();
@@ -202,7 +237,7 @@ class MixedReleasesTest {
         places =
                 LocalCluster.places(
                         folder, ports.subList(0, NODES), ports.subList(NODES, 2 * NODES));
-        var arguments = new ArrayList<>(List.of(flags));
+        arguments.addAll(List.of(flags));
         arguments.add("--nodes=" + peers());
         for (var index : FOUNDERS) {
             earlier.put(index, NodeProcess.start(places.get(index), build, NODES, arguments));
@@ -241,7 +276,7 @@ class MixedReleasesTest {
                         Integer.toString(place.redisPort()),
                         "script.timeout",
                         "60s");
-        upgraded.add(NodeInTest.serving(place.data(), settings));
+        upgraded.put(index, NodeInTest.serving(place.data(), settings));
         members.add(index);
         awaitWrites();
         everyNodeSeesWhatEachWrites();
@@ -301,7 +336,7 @@ class MixedReleasesTest {
 
     private void earlierNodeReadsEveryTypeFromAnUpgradedOne(Released release) throws IOException {
         var writes = release.lines("writes.redis");
-        if (release == Released.FIFTH) {
+        if (release.compareTo(Released.FIFTH) >= 0) {
             // In one pipeline with strong writes, its long scripts would count against
             // strong.timeout.
             var byStrength =
@@ -317,13 +352,6 @@ class MixedReleasesTest {
         try (var connection = connect(LAST)) {
             Transcript.of(release, "reads").check(connection);
         }
-    }
-
-    /// A sample without the repetitions under other prefixes, the password and the reads of all
-    /// data.
-    private static List<String> oneKeyOfEachKind(String sample) throws IOException {
-        var omitted = Pattern.compile("both:|log:|^ACL |^SAVE|function flat").asPredicate();
-        return Released.SECOND.lines(sample).stream().filter(omitted.negate()).toList();
     }
 
     private void send(int index, List<String> commands) throws IOException {

@@ -7,24 +7,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodeProcess;
 import io.minidote.local.Surroundings;
+import io.minidote.programs.Cases;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/// A shard of the first release with search works beside an upgraded one.
+/// A shard of each release with search works beside an upgraded one.
 @Tag("slow")
 class MixedShardsTest {
 
-    @Test
-    void eachSearchesAndEditsTheOther(@TempDir Path folder) throws Exception {
+    @ParameterizedTest
+    @MethodSource
+    void eachSearchesAndEditsTheOther(Released release, @TempDir Path folder) throws Exception {
         var build =
                 new Surroundings(
                         List.of("env", "JDK_JAVA_OPTIONS=-XX:TieredStopAtLevel=1"),
-                        Optional.of(Released.FIFTH.requireJar().toString()));
+                        Optional.of(release.requireJar().toString()));
         try (var shards = new ShardsInTest(folder, 2, 1, Map.of())) {
             var place =
                     LocalCluster.place(folder, "s2-a", shards.port(1, 0), shards.peerPort(1, 0));
@@ -62,5 +65,9 @@ class MixedShardsTest {
                 process.kill();
             }
         }
+    }
+
+    static List<Released> eachSearchesAndEditsTheOther() {
+        return Cases.first(1, Released.SIXTH, Released.FIFTH);
     }
 }

@@ -17,7 +17,10 @@ enum Released {
     SECOND("4e3a289d", "lib/minidote.jar"),
     THIRD("ada4d1bf", "lib/minidote.jar"),
     FOURTH("56d83666", "lib/minidote.jar"),
-    FIFTH("4b7549be", "lib/minidote.jar");
+    FIFTH("4b7549be", "lib/minidote.jar"),
+    SIXTH("e9f2fe1a", "lib/minidote.jar");
+
+    static final Released LAST = SIXTH;
 
     private static final Path SAMPLES = Path.of("src/test/resources/io/minidote/cli/released");
 
@@ -29,11 +32,14 @@ enum Released {
         this.jar = jar;
     }
 
-    /// The jar that `.ci/released` has built. Skips the test if there is none.
+    /// The jar that `.ci/released` has built. Skips the test if there is none. Only tests of
+    /// `-Plong` may use a release between the first and the last.
     Path requireJar() throws IOException {
         var build = Path.of("../target/released", commit);
         if (!Files.exists(build.resolve("built"))) {
-            Program.skip("release " + commit, ".ci/released");
+            Program.skip(
+                    "release " + commit,
+                    this == FIRST || this == LAST ? ".ci/released" : ".ci/released --all");
         }
         return build.resolve("cli/target/minidote").resolve(jar).toRealPath();
     }

@@ -6,15 +6,15 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.client.Reply;
 import io.minidote.local.NodeProcess;
 import io.minidote.local.Surroundings;
+import io.minidote.programs.Cases;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// The snapshot of a full node of the last release opens with the memory in which it was written.
 @Tag("slow")
@@ -23,7 +23,7 @@ class ReleasedBudgetTest extends BudgetScenario {
     @BeforeEach
     @Override
     void start() throws Exception {
-        var launcher = Released.FIFTH.requireJar().resolveSibling("../bin/minidote");
+        var launcher = Released.LAST.requireJar().resolveSibling("../bin/minidote");
         // The shell replaces the launcher of this build.
         var released =
                 List.of(
@@ -42,14 +42,8 @@ class ReleasedBudgetTest extends BudgetScenario {
         node.awaitServing(PATIENCE);
     }
 
-    @Test
-    void oneHashOpens() throws Exception {
-        oneKeyOpens("HSET", "HLEN");
-    }
-
     @ParameterizedTest
-    @CsvSource({"RPUSH, LLEN", "SADD, SCARD", "ZADD, ZCARD"})
-    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    @MethodSource
     void oneKeyOpens(String add, String count) throws Exception {
         try (var client = node.connect(PATIENCE)) {
             Reply reply = new Reply.Number(0);
@@ -72,5 +66,14 @@ class ReleasedBudgetTest extends BudgetScenario {
         assertThat(node.probe(count, "large").number()).isEqualTo(elements);
         assertThat(node.place().log()).content().doesNotContain("passed over");
         assertWithinBudget();
+    }
+
+    static List<Arguments> oneKeyOpens() {
+        return Cases.first(
+                1,
+                Arguments.of("HSET", "HLEN"),
+                Arguments.of("RPUSH", "LLEN"),
+                Arguments.of("SADD", "SCARD"),
+                Arguments.of("ZADD", "ZCARD"));
     }
 }

@@ -4,15 +4,18 @@ import static io.minidote.cli.Released.FIFTH;
 import static io.minidote.cli.Released.FIRST;
 import static io.minidote.cli.Released.FOURTH;
 import static io.minidote.cli.Released.SECOND;
+import static io.minidote.cli.Released.SIXTH;
 import static io.minidote.cli.Released.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.minidote.client.Reply;
 import io.minidote.local.FreePorts;
+import io.minidote.local.NodePlace;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -72,12 +75,49 @@ class ReleasedDataTest {
         }
     }
 
-    @Test
-    void backupOfTheFifthReleaseBringsIndexes() throws IOException {
+    @ParameterizedTest
+    @EnumSource(names = {"FIFTH", "SIXTH"})
+    void backupBringsIndexesAndLargeKeys(Released release) throws IOException {
         try (var node = open(folder.resolve("data"), Map.of())) {
-            restore(FIFTH, node);
-            check(node, Transcript.of(FIFTH, "reads"));
-            check(node, Transcript.of(FIFTH, "updates"));
+            restore(release, node);
+            check(node, Transcript.of(release, "reads"));
+            check(node, Transcript.of(release, "updates"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"killed", "clean", "joined"})
+    void recordsAndImagesOfTheSixthReleaseAreReadAndUpdated(String archive) throws IOException {
+        var joined = archive.equals("joined");
+        var settings =
+                joined
+                        ? Map.of("node.name", "b", "found", "true")
+                        : Map.of("dedup.window.time", "10000 d");
+        try (var node = open(SIXTH.unpack(archive, folder), settings)) {
+            if (!joined) {
+                check(
+                        node,
+                        new Transcript(
+                                List.of(
+                                        "MINIDOTE.ONCE once-snap INCRBY snap:s-once 5",
+                                        "MINIDOTE.ONCE once-log INCRBY log:s-once 5"),
+                                List.of("5", "5")));
+            }
+            check(node, Transcript.of(SIXTH, "reads"));
+            check(node, Transcript.of(SIXTH, "updates"));
+        }
+    }
+
+    @Test
+    void bothSidesOfAnInterruptedTransferStartAndEndWithTheData() throws IOException {
+        var port = FreePorts.find(1).getFirst().toString();
+        var first = Map.of("node.name", "a", "found", "true", "peer.port", port);
+        var second = Map.of("node.name", "b", "join", NodePlace.HOST + ":" + port);
+        try (var donor = open(SIXTH.unpack("transfer-donor", folder.resolve("a")), first);
+                var receiver =
+                        open(SIXTH.unpack("transfer-receiver", folder.resolve("b")), second)) {
+            check(donor, Transcript.of(SIXTH, "transfer"));
+            check(receiver, Transcript.of(SIXTH, "transfer"));
         }
     }
 
@@ -167,7 +207,7 @@ class ReleasedDataTest {
         var settings = Map.of("node.name", "a", "found", "true");
         try (var node = open(release.unpack("concurrent", folder), settings)) {
             check(node, Transcript.of(release, "concurrent"));
-            if (release == FOURTH) {
+            if (release == FOURTH || release == SIXTH) {
                 check(node, Transcript.of(release, "concurrent-updates"));
             }
         }
