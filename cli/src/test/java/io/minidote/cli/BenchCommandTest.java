@@ -3,13 +3,13 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.benchmark.Bench;
+import io.minidote.programs.OnlyLong;
 import io.minidote.programs.Program;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
@@ -46,7 +46,7 @@ class BenchCommandTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "minidote.long", matches = ".*")
+    @OnlyLong
     void noStepOfAWorkloadOrOfTheSweepGetsAnError() {
         var said =
                 Said.by(
@@ -71,7 +71,7 @@ class BenchCommandTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    @OnlyLong
     void anImportIsMeasuredBesideAReplica() {
         var said =
                 Said.by(
@@ -92,7 +92,7 @@ class BenchCommandTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    @OnlyLong
     void strongWritesAreMeasured() {
         var said = Said.by("bench", "--quick", "--only", "strong", "--folder", folder.toString());
         assertThat(said.exitCode()).as("%s", said).isZero();
@@ -102,7 +102,7 @@ class BenchCommandTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    @OnlyLong
     void aDayIsMeasured() {
         var said = Said.by("bench", "--quick", "--only", "day", "--folder", folder.toString());
         assertThat(said.exitCode()).as("%s", said).isZero();
@@ -110,7 +110,7 @@ class BenchCommandTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    @OnlyLong
     void aLargeServerIsMeasured() {
         var said = Said.by("bench", "--quick", "--only", "large", "--folder", folder.toString());
         assertThat(said.exitCode()).as("%s", said).isZero();
@@ -119,6 +119,7 @@ class BenchCommandTest {
 
     /// Redis takes part where it is installed, and is left out with the reason where it is not.
     @Test
+    @OnlyLong
     void quickRunLeavesATableTheNumbersAndAPage() throws Exception {
 
         var page = folder.resolve("page.md");

@@ -5,14 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.client.ExitCode;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
+import io.minidote.programs.Cases;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// A following importer, while its source or its target fails over.
 @Tag("slow")
@@ -36,7 +38,7 @@ class ImportFailoverTest extends ImportFixture {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_6", "REDIS_SERVER", "REDIS_8", "VALKEY"})
+    @MethodSource
     void failoverPromotesTheRealReplica(Program program) throws IOException {
         var primary = source(program);
         var follower = follow(primary);
@@ -48,9 +50,14 @@ class ImportFailoverTest extends ImportFixture {
         succeeds(switchOver(replica, node));
     }
 
+    static List<Program> failoverPromotesTheRealReplica() {
+        return Cases.first(
+                1, Program.VALKEY, Program.REDIS_6, Program.REDIS_SERVER, Program.REDIS_8);
+    }
+
     /// These are the steps of SENTINEL FAILOVER, which takes ten seconds.
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_SERVER", "VALKEY"})
+    @MethodSource
     void messagesThatTheNewPrimaryLacksDoNotStopTheImport(Program program) throws IOException {
         var primary = source(program);
         var replica = replicaOf(primary, program);
@@ -64,6 +71,10 @@ class ImportFailoverTest extends ImportFixture {
         assertThat(node.run("GET count").text()).isEqualTo("2");
         succeeds(switchOver(replica, node));
         assertThat(follower.join().err()).contains("has become a replica", "without a gap");
+    }
+
+    static List<Program> messagesThatTheNewPrimaryLacksDoNotStopTheImport() {
+        return Cases.first(1, Program.REDIS_SERVER, Program.VALKEY);
     }
 
     @Test

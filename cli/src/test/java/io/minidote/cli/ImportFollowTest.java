@@ -4,19 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.client.ExitCode;
 import io.minidote.local.NodePlace;
+import io.minidote.programs.Cases;
 import io.minidote.programs.Program;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// `minidote import --follow` and `--switch`, with sources and importers that fail.
 @Tag("slow")
 class ImportFollowTest extends ImportFixture {
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_SERVER", "REDIS_8", "VALKEY"})
+    @MethodSource
     void allWritesArriveBeforeTheSwitch(Program program) throws IOException {
         var source =
                 source(
@@ -37,6 +39,10 @@ class ImportFollowTest extends ImportFixture {
         old.run("CLIENT KILL TYPE replica");
         succeeds(follower.join());
         assertThat(follower.join().err()).contains("lag");
+    }
+
+    static List<Program> allWritesArriveBeforeTheSwitch() {
+        return Cases.first(1, Program.REDIS_8, Program.REDIS_SERVER, Program.VALKEY);
     }
 
     @Test

@@ -10,6 +10,7 @@ import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
 import io.minidote.local.Surroundings;
+import io.minidote.programs.OnlyLong;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,6 +73,7 @@ class LargeKeyTransferTest {
     }
 
     @Test
+    @OnlyLong
     void aListFillsTheDonor() throws Exception {
         var donor = start(place("n1"));
         assertThat(fill(donor, "RPUSH", 5_000).failsWith("OOM")).isTrue();

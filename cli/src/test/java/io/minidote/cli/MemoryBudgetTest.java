@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.client.Reply;
+import io.minidote.programs.Cases;
 import io.minidote.programs.Child;
+import io.minidote.programs.OnlyLong;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -23,10 +25,9 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.exceptions.JedisDataException;
 
@@ -35,7 +36,7 @@ import redis.clients.jedis.exceptions.JedisDataException;
 class MemoryBudgetTest extends BudgetScenario {
 
     @ParameterizedTest(name = "{0} values of {1} bytes from {2} clients")
-    @CsvSource({"5500, 20000, 4", "110, 1000000, 110"})
+    @MethodSource
     void overwritesDuringSnapshotsAndTheirReplay(int keys, int bytes, int clients)
             throws Exception {
         for (var letter : List.of("a", "b", "c", "d")) {
@@ -50,6 +51,10 @@ class MemoryBudgetTest extends BudgetScenario {
                     .isEmpty();
         }
         assertWithinBudget();
+    }
+
+    static List<Arguments> overwritesDuringSnapshotsAndTheirReplay() {
+        return Cases.first(1, Arguments.of(5500, 20000, 4), Arguments.of(110, 1000000, 110));
     }
 
     /// Each key leaves metadata until it is stable, and all of it together exceeds the heap.
@@ -108,7 +113,7 @@ class MemoryBudgetTest extends BudgetScenario {
 
     /// Such values leave a third or a half of their regions of the heap unused.
     @ParameterizedTest
-    @ValueSource(ints = {355_000, 530_000})
+    @MethodSource
     void cacheSurvivesValuesThatWasteTheHeap(int bytes) throws Exception {
         try (var client = connect()) {
             client.configSet("maxmemory-policy", "allkeys-lru");
@@ -122,8 +127,12 @@ class MemoryBudgetTest extends BudgetScenario {
         assertPeakBelow(node, 95);
     }
 
+    static List<Integer> cacheSurvivesValuesThatWasteTheHeap() {
+        return Cases.first(1, 530_000, 355_000);
+    }
+
     @ParameterizedTest
-    @CsvSource({"SADD k, SPOP k", "ZADD k 1, ZPOPMIN k", "ZADD k 1, ZREMRANGEBYRANK k 1"})
+    @MethodSource
     void nodeSurvivesTheLargestRemovalThatItAccepts(String add, String remove) throws Exception {
         try (var client = node.connect(PATIENCE)) {
             for (var first = 1; first <= 6_000; first += 20) {
@@ -144,6 +153,14 @@ class MemoryBudgetTest extends BudgetScenario {
             }
         }
         assertWithinBudget();
+    }
+
+    static List<Arguments> nodeSurvivesTheLargestRemovalThatItAccepts() {
+        return Cases.first(
+                1,
+                Arguments.of("ZADD k 1", "ZPOPMIN k"),
+                Arguments.of("SADD k", "SPOP k"),
+                Arguments.of("ZADD k 1", "ZREMRANGEBYRANK k 1"));
     }
 
     private static long mebibytes(Jedis client, String part) {
@@ -198,6 +215,7 @@ class MemoryBudgetTest extends BudgetScenario {
     }
 
     @Test
+    @OnlyLong
     void oneSetOfShortMembersThatFillsTheNodeOpensAgain() throws Exception {
         restartWithOptimiser();
         // Members in the order of their places are added quickly. The last ones leave much garbage.
@@ -415,7 +433,7 @@ class MemoryBudgetTest extends BudgetScenario {
 
     /// Each append leaves a note in the document. Decoded, they exceed the free heap.
     @Test
-    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    @OnlyLong
     void aFullNodeHashesADocumentOfManyAppends() throws Exception {
         try (var client = node.connect(PATIENCE)) {
             client.call("JSON.SET", "document", "$", "[]").orFail();

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.client.Reply;
 import io.minidote.local.Folders;
 import io.minidote.local.NodeProcess;
+import io.minidote.programs.Cases;
 import io.minidote.programs.Child;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -16,7 +17,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// Nodes with 512 MiB stay below 90 % of them while they send, merge and reload their data.
 @Tag("slow")
@@ -24,7 +26,7 @@ class PeerBudgetTest extends BudgetScenario {
 
     /// Each of the large values fills a region of the heap, so they don't fit twice.
     @ParameterizedTest(name = "{0} values of {1} bytes")
-    @CsvSource({"5500, 20000", "140, 600000"})
+    @MethodSource
     void aPeerJoinsAndLaterMergesAStateInWhichAllValuesAreNew(int keys, int bytes)
             throws Exception {
         write(keys, "a".repeat(bytes), 2);
@@ -62,6 +64,10 @@ class PeerBudgetTest extends BudgetScenario {
         } finally {
             peer.kill();
         }
+    }
+
+    static List<Arguments> aPeerJoinsAndLaterMergesAStateInWhichAllValuesAreNew() {
+        return Cases.first(1, Arguments.of(5500, 20000), Arguments.of(140, 600000));
     }
 
     /// The first node's writes don't fit beside the peer's, but it has deleted them.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.client.ExitCode;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
+import io.minidote.programs.Cases;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Backup, restore, import and export with three shards, and the import of a Redis Cluster.
@@ -310,7 +311,7 @@ class ShardedMovingTest extends ImportFixture {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_8", "VALKEY"})
+    @MethodSource
     void aRedisClusterIsCopiedFollowedAndSwitched(Program program) throws IOException {
         var primaries = cluster(program);
         var seed = primaries.getLast();
@@ -357,8 +358,12 @@ class ShardedMovingTest extends ImportFixture {
         aMovingSlotStopsTheImport(primaries.getFirst(), primaries.getLast());
     }
 
+    static List<Program> aRedisClusterIsCopiedFollowedAndSwitched() {
+        return Cases.first(1, Program.VALKEY, Program.REDIS_8);
+    }
+
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_8", "VALKEY"})
+    @MethodSource
     void anAtomicMigrationOfSlotsStopsTheImport(Program program) throws IOException {
         var primaries = cluster(program);
         write(primaries, "SET @# x");
@@ -373,6 +378,10 @@ class ShardedMovingTest extends ImportFixture {
             primaries.getLast().run("CLUSTER MIGRATION IMPORT 3000 4000");
         }
         fails(follower.join(), ExitCode.FAILED, "slots are moving", "--flush");
+    }
+
+    static List<Program> anAtomicMigrationOfSlotsStopsTheImport() {
+        return Cases.first(1, Program.REDIS_8, Program.VALKEY);
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.minidote.history.HistoryReader;
+import io.minidote.programs.OnlyLong;
 import io.minidote.programs.Program;
 import io.minidote.torture.Torture;
 import io.minidote.torture.TortureOptions;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
@@ -43,13 +43,13 @@ class TortureTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    @OnlyLong
     void longRunWithTlsKeepsEveryPromise() throws Exception {
         holdsWithoutPrivileges(5, Duration.ofSeconds(18));
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    @OnlyLong
     void repeatedFailuresOfSyncsLoseNothing() throws Exception {
         var held = run(5, Duration.ofSeconds(15), 3, SYNC_FAILS, new PublishedRules());
         assertThat(held).as("%s", said).isTrue();

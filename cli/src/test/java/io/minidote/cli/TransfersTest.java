@@ -11,6 +11,7 @@ import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
+import io.minidote.programs.OnlyLong;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// while processes die and disks are full. The state is there from the first test on.
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("slow")
+@OnlyLong
 class TransfersTest {
 
     private static final Duration SOON = Duration.ofSeconds(90);

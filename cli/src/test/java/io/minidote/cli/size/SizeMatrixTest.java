@@ -8,6 +8,7 @@ import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
+import io.minidote.programs.OnlyLong;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,18 +91,20 @@ class SizeMatrixTest {
 
     @Test
     @DisabledIfSystemProperty(named = CELLS, matches = ".+")
+    @OnlyLong
     void backupOfOneStreamRestores() throws Exception {
         backUp(EntryStream.TYPE);
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
+    @OnlyLong
     void backupOfOneExpiringHashRestores() throws Exception {
         backUp(RecursiveResetMap.TYPE);
     }
 
     @Test
     @DisabledIfSystemProperty(named = CELLS, matches = ".+")
+    @OnlyLong
     void largestMembersMoveToOtherShards() throws Exception {
         run(
                 new Shape(ScoredSet.TYPE, Shape.Keys.HUGE, Shape.LARGEST, false),
@@ -111,6 +114,7 @@ class SizeMatrixTest {
 
     @Test
     @DisabledIfSystemProperty(named = CELLS, matches = ".+")
+    @OnlyLong
     void documentsOfLongStringsAreImported() throws Exception {
         run(
                 new Shape(JsonDocument.TYPE, Shape.Keys.HUGE, Shape.WASTEFUL, true),
