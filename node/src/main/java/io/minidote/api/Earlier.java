@@ -16,10 +16,10 @@ import java.util.stream.Stream;
 public final class Earlier extends Database {
 
     private final View view;
-    private final SlotCheck slots;
+    private final Minidote database;
 
-    Earlier(View view, SlotCheck slots) {
-        this.slots = slots;
+    Earlier(View view, Minidote database) {
+        this.database = database;
         this.view = view;
     }
 
@@ -30,7 +30,8 @@ public final class Earlier extends Database {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
-        slots.demand(key);
+        database.slots.demand(key);
+        database.used(key);
         return view.read(key);
     }
 
@@ -42,7 +43,7 @@ public final class Earlier extends Database {
 
     @Override
     Stream<Bytes> scan(Watched.OfPrefix keys) {
-        slots.demand(keys);
+        database.slots.demand(keys);
         return KeyScan.of(view, keys.bucket(), keys.prefix());
     }
 

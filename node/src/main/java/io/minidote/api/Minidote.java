@@ -364,13 +364,13 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @throws NotDone.TooEarly where it does not reach so far; it says how far
     public Earlier at(VectorClock clock) {
-        return new Earlier(view(new PointInTime.Had(clock), Scope.ALL), slots);
+        return new Earlier(view(new PointInTime.Had(clock), Scope.ALL), this);
     }
 
     /// All there was at the last moment at which nothing had happened here that was done later than
     /// `time`.
     public Earlier at(Instant time) {
-        return new Earlier(view(new PointInTime.At(time, false), Scope.ALL), slots);
+        return new Earlier(view(new PointInTime.At(time, false), Scope.ALL), this);
     }
 
     /// The values of all keys when exactly what `clock` covers had happened.
@@ -420,6 +420,7 @@ public final class Minidote extends Database implements AutoCloseable {
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
         slots.demand(key);
+        used(key);
         return view(VectorClock.EMPTY).read(key);
     }
 

@@ -82,6 +82,7 @@ public final class Transaction extends Database implements AutoCloseable {
         requireOpen();
         slot = database.slots.add(slot, key);
         firstStep = firstStep.or(() -> Optional.of(key));
+        database.used(key);
         try {
             return sketch.read(key);
         } catch (TakenBack ended) {
