@@ -42,6 +42,7 @@ module io.minidote.doors {
             io.minidote.search;
     exports io.minidote.doors.redis.command to
             io.minidote.cli,
+            io.minidote.http,
             io.minidote.search;
     exports io.minidote.doors.redis.connection to
             io.minidote.search;

@@ -19,4 +19,5 @@ module io.minidote.http {
     requires tools.jackson.databind;
 
     exports io.minidote.http;
+    exports io.minidote.ports;
 }

@@ -17,6 +17,7 @@ module io.minidote.node {
     exports io.minidote.link.tls;
     exports io.minidote.memory;
     exports io.minidote.node;
+    exports io.minidote.node.metrics;
     exports io.minidote.node.report;
     exports io.minidote.runtime to
             io.minidote.search;

@@ -3,15 +3,15 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.minidote.cli.server.DoorSecurity;
 import io.minidote.cli.server.Server;
-import io.minidote.client.PasswordFile;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.link.tls.Tls;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
 import io.minidote.node.Configuration;
+import io.minidote.node.PasswordLine;
+import io.minidote.ports.DoorSecurity;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +60,7 @@ class SecretFilesTest {
         for (var mark : List.of("", MARK)) {
             for (var end : List.of("", "\n", "\r\n", "\r")) {
                 var file = save("password", mark + PASSWORD + end, charset);
-                assertThat(PasswordFile.read(file)).isEqualTo(PASSWORD);
+                assertThat(PasswordLine.read(file)).isEqualTo(PASSWORD);
                 var certificate = savePem("node.pem", mark, end, charset);
                 var ca = savePem("ca.pem", mark, end, charset);
                 Tls.toNodes("", ca, certificate, savePem("node.key", mark, end, charset));

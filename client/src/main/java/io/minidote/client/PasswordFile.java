@@ -1,49 +1,19 @@
 package io.minidote.client;
 
-import io.minidote.base.SavedText;
+import io.minidote.node.PasswordLine;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// A file whose first line is a password.
 public final class PasswordFile {
 
-    private static final int LONGEST_PASSWORD = 4096;
-
     private PasswordFile() {}
-
-    public static String read(Path file) throws IOException {
-        if (!Files.exists(file)) {
-            throw new IOException("there is no such file");
-        }
-        if (!Files.isReadable(file) || Files.isDirectory(file)) {
-            throw new IOException(
-                    "user %s can't read it".formatted(System.getProperty("user.name")));
-        }
-        try (var in = Files.newInputStream(file)) {
-            // UTF-32 takes four bytes for each character, and for the mark.
-            var text = SavedText.decode(in.readNBytes(4 * (LONGEST_PASSWORD + 2)));
-            var line = text.lines().findFirst().orElse("");
-            if (line.isEmpty()) {
-                throw new IOException("its first line is empty; expected a password");
-            }
-            if (line.length() > LONGEST_PASSWORD) {
-                throw new IOException(
-                        "its first line has more than %d characters; expected a password"
-                                .formatted(LONGEST_PASSWORD));
-            }
-            if (line.contains("\uFFFD") || text.contains("\0")) {
-                throw new IOException("its first line is no text in UTF-8; save the file as UTF-8");
-            }
-            return line;
-        }
-    }
 
     /// @param name of the option or setting that names the file
     /// @throws CommandFailed if the file is unusable
     public static String demand(String name, Path file) {
         try {
-            return read(file);
+            return PasswordLine.read(file);
         } catch (IOException unreadable) {
             throw new CommandFailed(
                     ExitCode.USAGE,

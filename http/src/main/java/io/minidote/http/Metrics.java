@@ -2,14 +2,18 @@ package io.minidote.http;
 
 import io.minidote.doors.users.UserData;
 import io.minidote.http.Route.Right;
+import io.minidote.node.metrics.NodeMetrics;
+import io.minidote.node.metrics.ResourceMetrics;
 import io.prometheus.metrics.expositionformats.ExpositionFormats;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
+import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Map;
 
 /// All metrics, in the formats of Prometheus.
 final class Metrics {
@@ -29,12 +33,27 @@ final class Metrics {
     private static PrometheusRegistry registry(
             HttpBackend backend, HttpStatistics http, String version) {
         var registry = new PrometheusRegistry();
-        registry.register(new NodeMetrics(backend, version));
-        registry.register(new ResourceMetrics(backend));
+        registry.register((MultiCollector) () -> ofNode(backend, version));
         registry.register(new DoorMetrics(backend, http));
         registry.register(new SearchMetrics(backend));
         JvmMetrics.builder().register(registry);
         return registry;
+    }
+
+    private static MetricSnapshots ofNode(HttpBackend backend, String version) {
+        var doorBytes =
+                backend.redis()
+                        .map(redis ->
+                                Map.of(
+                                        "redis input",
+                                        redis.inputBytes(),
+                                        "redis output",
+                                        redis.outputBytes()))
+                        .orElse(Map.of());
+        var metrics = new MetricsBuilder();
+        new NodeMetrics(backend.replica(), backend.node(), doorBytes, version).report(metrics);
+        new ResourceMetrics(backend.node(), backend.certificateEnds()).report(metrics);
+        return metrics.build();
     }
 
     Route route() {

@@ -1,5 +1,7 @@
 package io.minidote.http;
 
+import io.minidote.node.NodeStatistics;
+import io.minidote.node.metrics.MetricSink;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;
@@ -16,7 +18,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /// Collects the metrics of one moment.
-final class MetricsBuilder {
+final class MetricsBuilder implements MetricSink {
 
     private static final int FIRST_BUCKET = 4;
     private static final int BUCKET_STEP = 2;
@@ -27,16 +29,20 @@ final class MetricsBuilder {
         return all.build();
     }
 
-    void info(String name, String help, Labels labels) {
+    @Override
+    public void info(String name, String help, Map<String, String> values) {
+        var labels = Labels.builder();
+        values.forEach(labels::label);
         all.metricSnapshot(
                 InfoSnapshot.builder()
                         .name(name)
                         .help(help)
-                        .dataPoint(InfoDataPointSnapshot.builder().labels(labels).build())
+                        .dataPoint(InfoDataPointSnapshot.builder().labels(labels.build()).build())
                         .build());
     }
 
-    void gauge(String name, String help, double value) {
+    @Override
+    public void gauge(String name, String help, double value) {
         all.metricSnapshot(
                 GaugeSnapshot.builder()
                         .name(name)
@@ -45,24 +51,17 @@ final class MetricsBuilder {
                         .build());
     }
 
-    void gauge(String name, String help, long value) {
-        gauge(name, help, (double) value);
-    }
-
-    /// An unknown value has no sample.
-    void gauge(String name, String help, OptionalLong value) {
+    @Override
+    public void gauge(String name, String help, OptionalLong value) {
         var gauge = GaugeSnapshot.builder().name(name).help(help);
         value.ifPresent(known ->
                 gauge.dataPoint(GaugeDataPointSnapshot.builder().value((double) known).build()));
         all.metricSnapshot(gauge.build());
     }
 
-    void gauge(String name, String help, boolean value) {
-        gauge(name, help, value ? 1 : 0);
-    }
-
-    /// The same for each value of a label.
-    void gauge(String name, String help, String label, Map<String, ? extends Number> values) {
+    @Override
+    public void gauge(
+            String name, String help, String label, Map<String, ? extends Number> values) {
         var gauge = GaugeSnapshot.builder().name(name).help(help);
         values.forEach((of, value) ->
                 gauge.dataPoint(
@@ -73,8 +72,8 @@ final class MetricsBuilder {
         all.metricSnapshot(gauge.build());
     }
 
-    /// @param name without `_total`, which is added
-    void counter(String name, String help, long value) {
+    @Override
+    public void counter(String name, String help, long value) {
         all.metricSnapshot(
                 CounterSnapshot.builder()
                         .name(name)
@@ -83,8 +82,9 @@ final class MetricsBuilder {
                         .build());
     }
 
-    /// The same for each value of a label.
-    void counter(String name, String help, String label, Map<String, ? extends Number> values) {
+    @Override
+    public void counter(
+            String name, String help, String label, Map<String, ? extends Number> values) {
         var counter = CounterSnapshot.builder().name(name).help(help);
         values.forEach((of, value) ->
                 counter.dataPoint(
@@ -93,6 +93,14 @@ final class MetricsBuilder {
                                 .value(value.doubleValue())
                                 .build()));
         all.metricSnapshot(counter.build());
+    }
+
+    @Override
+    public void durations(String name, String help, NodeStatistics.Latencies latencies) {
+        histogram(
+                name,
+                help,
+                List.of(doubling(Labels.EMPTY, latencies.counts(), latencies.seconds())));
     }
 
     void histogram(String name, String help, List<HistogramDataPointSnapshot> points) {

@@ -1,5 +1,7 @@
 package io.minidote.node;
 
+import static io.minidote.runtime.NodeLog.LOG;
+
 import java.util.ArrayList;
 import java.util.List;
 
@@ -7,6 +9,24 @@ import java.util.List;
 public final class PortWarnings {
 
     private PortWarnings() {}
+
+    /// Applies `unprotected-ports`.
+    ///
+    /// @throws WrongConfiguration if that setting refuses a port
+    public static void check(Configuration configuration) {
+        var open = of(configuration);
+        switch (configuration.get(Setting.UNPROTECTED_PORTS)) {
+            case ALLOW -> {}
+            case WARN -> open.forEach(each -> LOG.warn("UNPROTECTED: {}", each));
+            case REFUSE -> {
+                if (!open.isEmpty()) {
+                    throw new WrongConfiguration(
+                            "%s. To leave it open on purpose, set unprotected-ports = \"allow\""
+                                    .formatted(String.join(". ", open)));
+                }
+            }
+        }
+    }
 
     /// A sentence for each, with the settings that would protect it.
     public static List<String> of(Configuration configuration) {

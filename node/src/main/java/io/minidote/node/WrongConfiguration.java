@@ -5,7 +5,7 @@ package io.minidote.node;
 public final class WrongConfiguration extends IllegalArgumentException {
     private static final long serialVersionUID = 1;
 
-    WrongConfiguration(String message) {
+    public WrongConfiguration(String message) {
         super(message);
     }
 }

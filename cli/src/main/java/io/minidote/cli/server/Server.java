@@ -1,26 +1,24 @@
 package io.minidote.cli.server;
 
-import io.minidote.base.Durations;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.ShardLogin;
 import io.minidote.clock.ReplicaId;
 import io.minidote.doors.redis.RedisDoor;
-import io.minidote.doors.redis.options.RedisDoorOptions;
-import io.minidote.doors.redis.options.ScriptOptions;
-import io.minidote.doors.redis.protocol.Limits;
-import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.sockets.Transport;
-import io.minidote.doors.users.Users;
 import io.minidote.http.HttpBackend;
 import io.minidote.http.HttpDoor;
 import io.minidote.http.HttpDoorOptions;
 import io.minidote.link.UnusableTls;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
+import io.minidote.node.PortWarnings;
 import io.minidote.node.Setting;
-import io.minidote.replica.ReplicaAccess;
-import io.minidote.search.redis.SearchCommands;
+import io.minidote.node.WrongConfiguration;
+import io.minidote.ports.DoorSecurity;
+import io.minidote.ports.RedisPort;
+import io.minidote.ports.ServerAdministration;
+import io.minidote.ports.ServerBackend;
 import io.minidote.search.service.SearchService;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.FileDisk;
@@ -33,9 +31,6 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.nio.file.FileSystemException;
-import java.time.Instant;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
@@ -44,16 +39,6 @@ import org.slf4j.LoggerFactory;
 
 /// A node and its doors.
 public final class Server implements AutoCloseable {
-
-    /// The settings that CONFIG SET can change while the server runs.
-    private static final List<Setting<?>> TUNED =
-            List.of(
-                    Setting.SEARCH_TIMEOUT,
-                    Setting.NOTIFY_KEYSPACE_EVENTS,
-                    Setting.SENTINEL_MASTERS,
-                    Setting.SLOWLOG_LOG_SLOWER_THAN,
-                    Setting.SLOWLOG_MAX_LEN,
-                    Setting.LATENCY_MONITOR_THRESHOLD);
 
     private final DoorSecurity security;
     private final RedisDoor door;
@@ -90,7 +75,7 @@ public final class Server implements AutoCloseable {
         var heap = wanted.memoryPlan().base();
         var disk = FileDisk.size(wanted.get(Setting.DATA_DIR)).orElse(Long.MAX_VALUE);
         var configuration = wanted.within(heap).onDisk(disk).withClientLimits(heap);
-        var security = DoorSecurity.of(configuration);
+        var security = security(configuration);
         var login = ShardLogin.of(configuration);
         var node = new Node();
         node.expectShardReports();
@@ -100,13 +85,13 @@ public final class Server implements AutoCloseable {
         node.reportCertificates(security::certificateEnds);
         var http = new Http(Optional.empty(), "");
         try {
-            http = http(configuration, new Backend(node, door, security), security);
+            http = http(configuration, new ServerBackend(node, door, security), security);
             http.door().ifPresent(open -> administration.hasConsoleAt(open.address().getPort()));
             var unjoinable = start(node, configuration);
             startSearch(node, door, login);
             var server = new Server(node, door, http, unjoinable, security);
             security.renew(door);
-            redisAddress(configuration, door.address()).ifPresent(node.readiness()::offer);
+            RedisPort.advertised(configuration, door.address()).ifPresent(node.readiness()::offer);
             node.shard()
                     .ifPresent(shard -> {
                         var links = ShardLinks.open(shard, login, door);
@@ -125,59 +110,21 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private record Backend(Node database, RedisDoor door, DoorSecurity security)
-            implements HttpBackend {
-
-        @Override
-        public ReplicaAccess replica() {
-            return database;
-        }
-
-        @Override
-        public Optional<Node> node() {
-            return Optional.of(database).filter(Node::isStarted);
-        }
-
-        @Override
-        public Optional<DoorStatistics> redis() {
-            return Optional.of(door.statistics());
-        }
-
-        @Override
-        public Map<String, Instant> certificateEnds() {
-            return security.certificateEnds();
-        }
-
-        @Override
-        public Optional<RedisDoor> redisDoor() {
-            return Optional.of(door);
-        }
-
-        @Override
-        public Optional<Users> users() {
-            return Optional.of(door.users());
-        }
-    }
-
     private static void startSearch(Node node, RedisDoor door, ShardLogin login) {
-        var search = SearchService.of(node);
-        door.throttle(search.indexes()::isOverloaded, search.indexes()::isOverloaded);
-        search.takeTimeoutFrom(door::searchTimeout);
+        var search = RedisPort.startSearch(node, door);
         node.reportSearch(() -> VectorInstructions.advice(search));
         var shards = new ShardSearches(login);
         search.reachShardsBy(shards);
         var _ = node.ended().whenComplete((_, _) -> shards.close());
     }
 
-    /// The Redis port as the clients of other nodes can reach it.
-    private static Optional<String> redisAddress(
-            Configuration configuration, InetSocketAddress bound) {
-        var advertised =
-                ConsoleAddress.hostForPeers(configuration)
-                        .orElse(configuration.get(Setting.PEER_HOST));
-        var host = bound.getAddress().isAnyLocalAddress() ? advertised : bound.getHostString();
-        return Optional.of(host + ":" + bound.getPort())
-                .filter(_ -> !bound.getAddress().isLoopbackAddress() || host.equals(advertised));
+    private static DoorSecurity security(Configuration configuration) {
+        try {
+            PortWarnings.check(configuration);
+            return DoorSecurity.of(configuration);
+        } catch (WrongConfiguration wrong) {
+            throw CommandFailed.usage(wrong);
+        }
     }
 
     private static void checkTransport() {
@@ -223,17 +170,13 @@ public final class Server implements AutoCloseable {
             ServerAdministration administration,
             DoorSecurity security) {
         try {
-            var door =
-                    RedisDoor.open(
-                            options(configuration)
-                                    .withPassword(security.password())
-                                    .withTls(security.tls()),
+            return new RedisPort(
+                            configuration,
                             node,
                             administration,
-                            administration,
-                            SearchCommands.of(node));
-            TUNED.forEach(setting -> door.set(setting.key(), configuration.text(setting)));
-            return door;
+                            security,
+                            Build.current().version())
+                    .open();
         } catch (IOException failed) {
             throw new CommandFailed(
                     ExitCode.PORT_IN_USE,
@@ -322,37 +265,6 @@ public final class Server implements AutoCloseable {
         return failed.getClass().getPackageName().startsWith("java.")
                 ? failed.getClass().getSimpleName() + ": " + failed.getMessage()
                 : String.valueOf(failed.getMessage());
-    }
-
-    private static RedisDoorOptions options(Configuration configuration) {
-        return RedisDoorOptions.at(configuration.get(Setting.REDIS_PORT))
-                .withHost(configuration.get(Setting.REDIS_HOST))
-                .withDatabases(configuration.get(Setting.DATABASES))
-                .withTimeouts(
-                        configuration.get(Setting.SESSION_TIMEOUT),
-                        // The HTTP door gets the other half of the time for clients.
-                        Durations.fraction(configuration.get(Setting.SHUTDOWN_TIMEOUT), 2))
-                .withLimits(
-                        new Limits(
-                                configuration.get(Setting.LIMIT_CLIENTS),
-                                configuration.get(Setting.LIMIT_ARGUMENTS),
-                                Math.toIntExact(configuration.get(Setting.LIMIT_BULK)),
-                                Math.toIntExact(configuration.get(Setting.LIMIT_INLINE)),
-                                configuration.get(Setting.LIMIT_QUERY),
-                                configuration.get(Setting.LIMIT_PIPELINE),
-                                configuration.get(Setting.LIMIT_CLIENT_OUTPUT),
-                                configuration.get(Setting.LIMIT_OUTPUT),
-                                configuration.get(Setting.LIMIT_INPUT)))
-                .withDeleteWins(configuration.get(Setting.REDIS_DELETE_WINS))
-                .withMemory(configuration.memory().max())
-                .withCluster(
-                        configuration.get(Setting.CLUSTER_ENABLED)
-                                || configuration.shards().isPresent())
-                .withScripts(
-                        new ScriptOptions(
-                                configuration.get(Setting.SCRIPT_TIMEOUT),
-                                configuration.get(Setting.LIMIT_SCRIPT_MEMORY)))
-                .withVersion(Build.current().version());
     }
 
     /// The id of the replica; empty if the node has already stopped.

@@ -21,6 +21,7 @@ import io.minidote.doors.redis.statistics.Rates;
 import io.minidote.doors.redis.statistics.SlowLog;
 import io.minidote.doors.redis.strong.Evaluation;
 import io.minidote.doors.sockets.ClientLoops;
+import io.minidote.doors.sockets.NettyVersion;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
@@ -132,8 +133,7 @@ public final class RedisDoor implements AutoCloseable {
     public static RedisDoor open(
             RedisDoorOptions options, ReplicaAccess replica, Admin admin, NodeInfo nodeInfo)
             throws IOException {
-        return new RedisDoor(
-                new DoorContext(options, replica, admin, nodeInfo, Commands.TABLE), true);
+        return open(options, replica, admin, nodeInfo, Commands.TABLE, true);
     }
 
     /// The same with the commands of another module.
@@ -144,16 +144,40 @@ public final class RedisDoor implements AutoCloseable {
             NodeInfo nodeInfo,
             List<Command> more)
             throws IOException {
-        var table = new CommandTable(Stream.concat(Commands.ALL.stream(), more.stream()).toList());
-        return new RedisDoor(new DoorContext(options, replica, admin, nodeInfo, table), true);
+        return open(options, replica, admin, nodeInfo, table(more), true);
     }
 
     /// Opens a door that only [#connect] reaches.
     public static RedisDoor withoutPort(ReplicaAccess replica) throws IOException {
         var options = RedisDoorOptions.at(0).withThreads(1);
-        return new RedisDoor(
-                new DoorContext(options, replica, Admin.none(), NodeInfo.none(), Commands.TABLE),
-                false);
+        return open(options, replica, Admin.none(), NodeInfo.none(), Commands.TABLE, false);
+    }
+
+    /// The same with options, administration and the commands of another module.
+    public static RedisDoor withoutPort(
+            RedisDoorOptions options,
+            ReplicaAccess replica,
+            Admin admin,
+            NodeInfo nodeInfo,
+            List<Command> more)
+            throws IOException {
+        return open(options, replica, admin, nodeInfo, table(more), false);
+    }
+
+    private static RedisDoor open(
+            RedisDoorOptions options,
+            ReplicaAccess replica,
+            Admin admin,
+            NodeInfo nodeInfo,
+            CommandTable table,
+            boolean listens)
+            throws IOException {
+        NettyVersion.demand();
+        return new RedisDoor(new DoorContext(options, replica, admin, nodeInfo, table), listens);
+    }
+
+    private static CommandTable table(List<Command> more) {
+        return new CommandTable(Stream.concat(Commands.ALL.stream(), more.stream()).toList());
     }
 
     /// Sets what CONFIG SET can change, as long as the door is open.

@@ -1,4 +1,4 @@
-package io.minidote.http;
+package io.minidote.node.metrics;
 
 import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.broadcast.Findings;
@@ -7,39 +7,35 @@ import io.minidote.eviction.EvictionPolicy;
 import io.minidote.link.LinkStatus;
 import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
+import io.minidote.node.Node;
 import io.minidote.node.NodeStatistics;
 import io.minidote.node.report.Unready;
 import io.minidote.replica.CopyStatus;
 import io.minidote.replica.Faults;
 import io.minidote.replica.GroupStatus;
+import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Status;
-import io.prometheus.metrics.model.registry.MultiCollector;
-import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
 /// Metrics of the node, and of other members as this node knows them.
-final class NodeMetrics implements MultiCollector {
+///
+/// @param started the node, once it has read its data
+/// @param doorBytes the memory of the doors, by its kind
+/// @param version of the program
+public record NodeMetrics(
+        ReplicaAccess access, Optional<Node> started, Map<String, Long> doorBytes, String version) {
 
     private static final String MEMBER = "member";
 
-    private final HttpBackend backend;
-    private final String version;
-
-    NodeMetrics(HttpBackend backend, String version) {
-        this.backend = backend;
-        this.version = version;
-    }
-
-    @Override
-    public MetricSnapshots collect() {
-        var metrics = new MetricsBuilder();
-        var unready = NodeRoutes.unready(backend);
+    public void report(MetricSink metrics) {
+        var unready =
+                started.map(node -> node.readiness().reasons())
+                        .orElseGet(() -> Unready.of(access.serving()));
         metrics.gauge(
                 "minidote_ready",
                 "1 while the node is ready for clients, else 0.",
@@ -58,10 +54,9 @@ final class NodeMetrics implements MultiCollector {
                 "minidote_failover_waits_expired",
                 "Waits that ended at their limit, so that a client may have read older data: barrier, catch-up or drain.",
                 "wait",
-                backend.replica().failover().expired());
+                access.failover().expired());
         var shards = new TreeMap<String, Number>();
-        backend.node()
-                .flatMap(node -> node.shard())
+        started.flatMap(node -> node.shard())
                 .ifPresent(own ->
                         own.map()
                                 .others()
@@ -72,8 +67,7 @@ final class NodeMetrics implements MultiCollector {
                 "1 while another shard answers at its address in shard.map and serves, else 0.",
                 "shard",
                 shards);
-        backend.node()
-                .flatMap(node -> node.statistics())
+        started.flatMap(node -> node.statistics())
                 .ifPresent(node -> {
                     identity(node, metrics);
                     updates(node, metrics);
@@ -89,14 +83,13 @@ final class NodeMetrics implements MultiCollector {
                     troubles(node, metrics);
                     faults(node.replica().faults(), metrics);
                 });
-        return metrics.build();
     }
 
-    private void identity(NodeStatistics node, MetricsBuilder metrics) {
+    private void identity(NodeStatistics node, MetricSink metrics) {
         metrics.info(
                 "minidote",
                 "The replica, its cluster and the version of the program.",
-                Labels.of(
+                Map.of(
                         "replica", node.replica().self().toString(),
                         "cluster", "%016x".formatted(node.replica().cluster()),
                         "version", version));
@@ -104,19 +97,15 @@ final class NodeMetrics implements MultiCollector {
                 "minidote_uptime_seconds", "Time since the start of the node.", seconds(node.up()));
     }
 
-    private static void updates(NodeStatistics node, MetricsBuilder metrics) {
-        metrics.histogram(
+    private static void updates(NodeStatistics node, MetricSink metrics) {
+        metrics.durations(
                 "minidote_update_duration_seconds",
                 "Time from the request of an update to its answer, with the sync of the log.",
-                List.of(
-                        MetricsBuilder.doubling(
-                                Labels.EMPTY, node.updates().counts(), node.updates().seconds())));
-        metrics.histogram(
+                node.updates());
+        metrics.durations(
                 "minidote_log_sync_duration_seconds",
                 "Duration of syncs of the operation log.",
-                List.of(
-                        MetricsBuilder.doubling(
-                                Labels.EMPTY, node.syncs().counts(), node.syncs().seconds())));
+                node.syncs());
         metrics.counter(
                 "minidote_refusals",
                 "Requests that were refused because a limit was reached, by the limit.",
@@ -139,7 +128,7 @@ final class NodeMetrics implements MultiCollector {
                 node.replica().lost().count());
     }
 
-    private static void comparison(NodeStatistics node, MetricsBuilder metrics) {
+    private static void comparison(NodeStatistics node, MetricSink metrics) {
         var comparison = node.replica().comparison();
         var latest = comparison.latest();
         metrics.gauge(
@@ -168,7 +157,7 @@ final class NodeMetrics implements MultiCollector {
                 comparison.sentBytes());
     }
 
-    private static void copies(CopyStatus copies, MetricsBuilder metrics) {
+    private static void copies(CopyStatus copies, MetricSink metrics) {
         metrics.gauge(
                 "minidote_copies_reachable",
                 "1 while enough nodes are reachable for write.copies and write.sites, else 0.",
@@ -187,7 +176,7 @@ final class NodeMetrics implements MultiCollector {
                 copies.unknown());
     }
 
-    private static void strong(Status replica, MetricsBuilder metrics) {
+    private static void strong(Status replica, MetricSink metrics) {
         var strong = replica.strong();
         var group = strong.group();
         metrics.gauge(
@@ -230,7 +219,7 @@ final class NodeMetrics implements MultiCollector {
                                 strong.unknown())));
     }
 
-    private static void members(NodeStatistics node, MetricsBuilder metrics) {
+    private static void members(NodeStatistics node, MetricSink metrics) {
         var replica = node.replica();
         var shown = replica.persisted();
         metrics.gauge(
@@ -308,7 +297,7 @@ final class NodeMetrics implements MultiCollector {
                 .sum();
     }
 
-    private static void links(NodeStatistics node, MetricsBuilder metrics) {
+    private static void links(NodeStatistics node, MetricSink metrics) {
         var up = ofLinks(node, link -> link.connected() ? 1 : 0);
         up.keySet().removeIf(node::hasDeparted);
         metrics.gauge(
@@ -339,7 +328,7 @@ final class NodeMetrics implements MultiCollector {
                 ofLinks(node, LinkStatus.Peer::dropped));
     }
 
-    private static void lines(NodeStatistics node, MetricsBuilder metrics) {
+    private static void lines(NodeStatistics node, MetricSink metrics) {
         var roundTrips =
                 ofLinks(
                         node,
@@ -394,7 +383,7 @@ final class NodeMetrics implements MultiCollector {
         return values;
     }
 
-    private static void disk(NodeStatistics node, MetricsBuilder metrics) {
+    private static void disk(NodeStatistics node, MetricSink metrics) {
         var disk = node.disk();
         metrics.gauge("minidote_log_bytes", "Size of the operation log.", disk.logBytes());
         metrics.counter(
@@ -423,7 +412,7 @@ final class NodeMetrics implements MultiCollector {
                 disk.full());
     }
 
-    private void memory(NodeStatistics node, MetricsBuilder metrics) {
+    private void memory(NodeStatistics node, MetricSink metrics) {
         var replica = node.replica();
         var bytes = new TreeMap<String, Number>();
         bytes.put("data", replica.memory().used());
@@ -434,11 +423,7 @@ final class NodeMetrics implements MultiCollector {
                 ofLinks(node, LinkStatus.Peer::queuedBytes).values().stream()
                         .mapToDouble(Double::doubleValue)
                         .sum());
-        backend.redis()
-                .ifPresent(redis -> {
-                    bytes.put("redis input", redis.inputBytes());
-                    bytes.put("redis output", redis.outputBytes());
-                });
+        bytes.putAll(doorBytes);
         metrics.gauge(
                 "minidote_memory_bytes",
                 "Memory in use, by what takes it; the Java heap also holds garbage.",
@@ -462,7 +447,7 @@ final class NodeMetrics implements MultiCollector {
                 replica.memory().evictedKeys());
     }
 
-    private static void transfers(NodeStatistics node, MetricsBuilder metrics) {
+    private static void transfers(NodeStatistics node, MetricSink metrics) {
         var states = node.replica().states();
         metrics.counter(
                 "minidote_state_transfers",
@@ -476,7 +461,7 @@ final class NodeMetrics implements MultiCollector {
                 new TreeMap<>(Map.of("in", states.bytesFetched(), "out", states.bytesGiven())));
     }
 
-    private static void faults(Faults faults, MetricsBuilder metrics) {
+    private static void faults(Faults faults, MetricSink metrics) {
         metrics.gauge(
                 "minidote_held_origins",
                 "Replicas whose updates wait behind one that can't be decoded or applied.",
@@ -495,7 +480,7 @@ final class NodeMetrics implements MultiCollector {
                 faults.banned().size());
     }
 
-    private static void troubles(NodeStatistics node, MetricsBuilder metrics) {
+    private static void troubles(NodeStatistics node, MetricSink metrics) {
         var replica = node.replica();
         var counts = new TreeMap<String, Number>();
         counts.put("message dropped", node.droppedMessages());

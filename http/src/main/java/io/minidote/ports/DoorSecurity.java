@@ -1,17 +1,14 @@
-package io.minidote.cli.server;
+package io.minidote.ports;
 
 import io.minidote.base.Bytes;
-import io.minidote.client.CommandFailed;
-import io.minidote.client.ConfiguredNode;
-import io.minidote.client.ExitCode;
-import io.minidote.client.PasswordFile;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.options.DoorTls;
 import io.minidote.link.UnusableTls;
 import io.minidote.link.tls.Tls;
 import io.minidote.node.Configuration;
-import io.minidote.node.PortWarnings;
+import io.minidote.node.PasswordLine;
 import io.minidote.node.Setting;
+import io.minidote.node.WrongConfiguration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -40,7 +37,7 @@ public final class DoorSecurity implements AutoCloseable {
 
     private DoorSecurity(Configuration configuration) throws UnusableTls {
         this.configuration = configuration;
-        password = new ConfiguredNode(configuration).password().map(Bytes::of);
+        password = configuredPassword().map(Bytes::of);
         tls =
                 configuration
                         .get(Setting.REDIS_TLS_CERTIFICATE)
@@ -64,30 +61,26 @@ public final class DoorSecurity implements AutoCloseable {
 
     /// Reads the files in a configuration.
     ///
-    /// @throws CommandFailed if a file is unusable, or if a port without protection is open to
-    ///   other machines
+    /// @throws WrongConfiguration if a file is unusable
     public static DoorSecurity of(Configuration configuration) {
-        checkPorts(configuration);
         try {
             return new DoorSecurity(configuration);
         } catch (UnusableTls wrong) {
-            throw CommandFailed.usage(wrong);
+            throw new WrongConfiguration(String.valueOf(wrong.getMessage()));
         }
     }
 
-    private static void checkPorts(Configuration configuration) {
-        var open = PortWarnings.of(configuration);
-        switch (configuration.get(Setting.UNPROTECTED_PORTS)) {
-            case ALLOW -> {}
-            case WARN -> open.forEach(each -> LOG.warn("UNPROTECTED: {}", each));
-            case REFUSE -> {
-                if (!open.isEmpty()) {
-                    throw new CommandFailed(
-                            ExitCode.USAGE,
-                            "%s. To leave it open on purpose, set unprotected-ports = \"allow\""
-                                    .formatted(String.join(". ", open)));
-                }
-            }
+    private Optional<String> configuredPassword() {
+        var file = configuration.get(Setting.REDIS_PASSWORD_FILE);
+        try {
+            return file.isPresent()
+                    ? Optional.of(PasswordLine.read(file.get()))
+                    : Optional.of(configuration.get(Setting.REDIS_PASSWORD))
+                            .filter(text -> !text.isEmpty());
+        } catch (IOException unreadable) {
+            throw new WrongConfiguration(
+                    "redis.password-file is '%s': %s"
+                            .formatted(file.orElseThrow(), unreadable.getMessage()));
         }
     }
 
@@ -95,16 +88,16 @@ public final class DoorSecurity implements AutoCloseable {
         return password;
     }
 
-    Optional<DoorTls> tls() {
+    public Optional<DoorTls> tls() {
         return doorTls;
     }
 
-    Map<String, Instant> certificateEnds() {
+    public Map<String, Instant> certificateEnds() {
         return tls.map(Tls::certificateEnds).orElse(Map.of());
     }
 
     /// Updates an open door after a change of the files.
-    void renew(RedisDoor door) {
+    public void renew(RedisDoor door) {
         if (tls.isPresent() || configuration.get(Setting.REDIS_PASSWORD_FILE).isPresent()) {
             Thread.ofPlatform().daemon().name("renew-credentials").start(() -> follow(door));
         }
@@ -125,7 +118,7 @@ public final class DoorSecurity implements AutoCloseable {
 
     private void renewPassword(RedisDoor door, Path file) {
         try {
-            var now = Optional.of(Bytes.of(PasswordFile.read(file)));
+            var now = Optional.of(Bytes.of(PasswordLine.read(file)));
             trouble = "";
             if (!now.equals(password)) {
                 password = now;

@@ -1,28 +1,24 @@
-package io.minidote.http;
+package io.minidote.node.metrics;
 
 import io.minidote.node.DiskSpace;
-import io.prometheus.metrics.model.registry.MultiCollector;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import io.minidote.node.Node;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Metrics of resources that run out unless an operator acts: disk space and certificates.
-final class ResourceMetrics implements MultiCollector {
+///
+/// @param started the node, once it has read its data
+/// @param doorCertificateEnds the earliest end in each file of the doors, by its setting
+public record ResourceMetrics(Optional<Node> started, Map<String, Instant> doorCertificateEnds) {
 
-    private final HttpBackend backend;
-
-    ResourceMetrics(HttpBackend backend) {
-        this.backend = backend;
-    }
-
-    @Override
-    public MetricSnapshots collect() {
-        var metrics = new MetricsBuilder();
-        backend.node().ifPresent(node -> disk(DiskSpace.of(node), metrics));
+    public void report(MetricSink metrics) {
+        started.ifPresent(node -> disk(DiskSpace.of(node), metrics));
         certificates(metrics);
-        return metrics.build();
     }
 
-    private static void disk(DiskSpace disk, MetricsBuilder metrics) {
+    private static void disk(DiskSpace disk, MetricSink metrics) {
         metrics.gauge(
                 "minidote_disk_size_bytes",
                 "Size of the file system of data.dir; absent if it reports none.",
@@ -41,9 +37,9 @@ final class ResourceMetrics implements MultiCollector {
                 disk.largestSnapshot());
     }
 
-    private void certificates(MetricsBuilder metrics) {
-        var ends = new TreeMap<>(backend.certificateEnds());
-        backend.node().ifPresent(node -> ends.putAll(node.certificateEnds()));
+    private void certificates(MetricSink metrics) {
+        var ends = new TreeMap<>(doorCertificateEnds);
+        started.ifPresent(node -> ends.putAll(node.certificateEnds()));
         var seconds = new TreeMap<String, Long>();
         ends.forEach((setting, end) -> seconds.put(setting, end.getEpochSecond()));
         metrics.gauge(

@@ -1,4 +1,4 @@
-package io.minidote.cli.server;
+package io.minidote.ports;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.options.Admin;
@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 
 /// Replies to requests of Redis clients about the server: `MINIDOTE.ADMIN`, and the parts of INFO
 /// and CONFIG GET that describe the node.
-final class ServerAdministration implements Admin, NodeInfo {
+public final class ServerAdministration implements Admin, NodeInfo {
 
     /// The request that stops the whole server, including its doors.
     private static final String SHUTDOWN = "shutdown";
@@ -35,18 +35,18 @@ final class ServerAdministration implements Admin, NodeInfo {
     private volatile Optional<Runnable> stop = Optional.empty();
     private volatile Optional<String> console = Optional.empty();
 
-    ServerAdministration(Configuration configuration, Node node) {
+    public ServerAdministration(Configuration configuration, Node node) {
         this.configuration = configuration;
         this.node = node;
     }
 
     /// Sets the action that stops the server.
-    void stopsWith(Runnable stop) {
+    public void stopsWith(Runnable stop) {
         this.stop = Optional.of(stop);
     }
 
     /// Tells other shards the port of this node's console.
-    void hasConsoleAt(int port) {
+    public void hasConsoleAt(int port) {
         console = shards().flatMap(_ -> ConsoleAddress.of(configuration, port));
     }
 

@@ -1,4 +1,4 @@
-package io.minidote.cli.server;
+package io.minidote.ports;
 
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
