@@ -19,10 +19,10 @@ class KeyUseTest {
             var eviction = web.node(0).node().eviction();
             eviction.policy(EvictionPolicy.ALLKEYS_LFU);
             var unused = eviction.frequency(Bytes.of("0"), Bytes.of("unused"));
-            assertThat(Map.of("key", "/v1/keys/0/key", "object", "/v1/objects/0/counter/object"))
+            assertThat(Map.of("key", "/v1/keys/0/key", "object", "/v1/objects/0/string/object"))
                     .allSatisfy((key, path) -> {
-                        web.get(0, path);
-                        web.get(0, path);
+                        assertThat(web.get(0, path).status()).isEqualTo(200);
+                        assertThat(web.get(0, path).status()).isEqualTo(200);
                         assertThat(eviction.frequency(Bytes.of("0"), Bytes.of(key)))
                                 .isGreaterThan(unused);
                     });
