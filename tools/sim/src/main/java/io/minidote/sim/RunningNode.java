@@ -25,7 +25,6 @@ import io.minidote.storage.Progress;
 import io.minidote.storage.Snapshots;
 import io.minidote.storage.StateFiles;
 import io.minidote.storage.SyncMode;
-import io.minidote.store.Layout;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -186,8 +185,8 @@ final class RunningNode {
         var room = new Chance(freshCluster).split();
         var layout =
                 node.run().has(Feature.MERGES_IN_PLACE)
-                        ? layout(freshCluster).within(_ -> room.percent(60))
-                        : layout(freshCluster);
+                        ? node.layout().within(_ -> room.percent(60))
+                        : node.layout();
         var saved =
                 stored.isPresent()
                         ? NodeDisk.read(node, stored.get(), layout)
@@ -222,12 +221,6 @@ final class RunningNode {
             life.group = Optional.of(new NodeGroup(node, life, maker, disk, freshCluster));
         }
         return life;
-    }
-
-    /// The layout of the objects. Some nodes keep them in tables, with freed memory poisoned;
-    /// others keep values. All must converge.
-    private static Layout layout(long chance) {
-        return chance % 4 == 0 ? Layout.TINY : Layout.VALUES;
     }
 
     VectorClock durable() {
@@ -361,7 +354,7 @@ final class RunningNode {
 
     /// Does some work after a delay, unless the node has crashed by then.
     private void later(long micros, Work what) {
-        run.agenda.in(
+        node.later(
                 micros,
                 () -> {
                     if (node.isRunning(this)) {
@@ -380,6 +373,7 @@ final class RunningNode {
         inputs.add(new Input.Tick(now, node.clock().timeOfDay()));
         var room = log.room();
         inputs.add(new Input.Room(room));
+        node.process.moveUrgentTo(inputs);
         var updates = 0;
         for (var most = chance.between(1, 30); most > 0 && !inbox.isEmpty(); most--) {
             var input = inbox.remove();

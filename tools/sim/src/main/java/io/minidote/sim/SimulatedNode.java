@@ -22,6 +22,7 @@ import io.minidote.storage.CorruptFile;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFull;
 import io.minidote.storage.Retention;
+import io.minidote.store.Layout;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,6 +53,7 @@ final class SimulatedNode {
     private final Retention retention;
     private MemoryLimit memory;
     private final List<Input> firstInputs = new ArrayList<>();
+    final NodeProcess process = new NodeProcess();
 
     private ReplicaId self;
     private SimulatedDisk disk;
@@ -170,6 +172,14 @@ final class SimulatedNode {
         return memory;
     }
 
+    /// With [Feature#TABLES], two starts in three keep the objects in tables and poison freed
+    /// memory.
+    Layout layout() {
+        return run.has(Feature.TABLES) && new Chance(salt + starts).percent(67)
+                ? Layout.TINY
+                : Layout.VALUES;
+    }
+
     DriftingClock clock() {
         return clock;
     }
@@ -234,11 +244,16 @@ final class SimulatedNode {
         run.trace.step(name, what, value, fingerprint);
     }
 
+    /// Runs work of the process after a delay, and not while that is frozen.
+    void later(long micros, Runnable work) {
+        run.agenda.in(micros, () -> process.run(work));
+    }
+
     private void tick() {
         running.ifPresent(RunningNode::tick);
         running.flatMap(life -> life.group).ifPresent(NodeGroup::tick);
         asides.stream().filter(aside -> !aside.isDone()).findFirst().ifPresent(ArchivedDisk::goOn);
-        run.agenda.in(TICK_MICROS + chance.below(2_000), this::tick);
+        later(TICK_MICROS + chance.below(2_000), this::tick);
     }
 
     // ---- starting and stopping -----------------------------------------------------------------
@@ -306,6 +321,7 @@ final class SimulatedNode {
     private void begin() throws IOException {
         var life = RunningNode.start(this, maker, seenDisk, freshCluster + (starts++ << 32), salt);
         running = Optional.of(life);
+        run.tally.add(Count.STARTED_WITH_TABLES, layout().equals(Layout.TINY) ? 1 : 0);
         var recovered = life.durable();
         trace("starts", self + " with " + recovered, recovered.hashCode());
         run.tell(new Event.Started(self, before, recovered, fresh));
@@ -356,6 +372,7 @@ final class SimulatedNode {
         trace("stops", "", 0);
         run.tell(new Event.Stopped(self));
         stopped.lose();
+        process.end();
     }
 
     /// Lets the node crash after a number of actions.
@@ -510,7 +527,11 @@ final class SimulatedNode {
             trace("receives", envelope, fingerprint);
             run.tell(new Event.Received(self, envelope, altered));
             if (envelope.message() instanceof PeerMessage.Consensus(var bytes)) {
-                life.group.orElseThrow().receive(envelope, bytes);
+                process.run(() -> {
+                    if (isRunning(life)) {
+                        life.group.orElseThrow().receive(envelope, bytes);
+                    }
+                });
             } else {
                 life.take(new Input.Received(envelope));
             }
@@ -554,6 +575,10 @@ final class SimulatedNode {
             List<Mark> known,
             BiFunction<CallId, Instant, Input.Request> input,
             Asker asker) {
+        if (process.isFrozen()) {
+            process.run(() -> ask(session, kind, atLeast, timeout, id, marks, known, input, asker));
+            return;
+        }
         if (running.isEmpty()) {
             asker.lost();
             return;

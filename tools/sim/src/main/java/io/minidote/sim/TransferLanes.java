@@ -62,7 +62,7 @@ final class TransferLanes implements StateFiles.Host {
         var now = run.agenda.micros();
         var at = Math.max(now, busyUntil.getOrDefault(lane, now)) + delay;
         busyUntil.put(lane, at);
-        run.agenda.in(
+        node.later(
                 at - now,
                 () -> {
                     if (node.isRunning(life)) {
