@@ -36,6 +36,7 @@ final class FaultInjector {
     private final List<Session> sessions;
     private final Network network;
     private final Operator operator;
+    private final Freezes freezes;
     private final Chance chance;
     private final Chance damage;
     private final long calmMicros;
@@ -59,6 +60,8 @@ final class FaultInjector {
         this.operator = operator;
         this.chance = chance;
         this.damage = damage;
+        freezes = new Freezes(run, nodes, network);
+        var _ = new RolledBackVolumes(run, nodes, operator);
         if (run.is(Setup.Kind.ONLY_SLOW)) {
             calmMicros = 0;
             joinAndCut();
@@ -164,6 +167,7 @@ final class FaultInjector {
     /// others. Then no member can be forgotten, so none must need it.
     void stop() {
         over = true;
+        freezes.stop();
         network.calm();
         if (nodes.size() > 2
                 && run.has(Feature.CUTS)

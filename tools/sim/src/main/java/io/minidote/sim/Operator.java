@@ -158,7 +158,7 @@ final class Operator {
     }
 
     /// Restores an earlier state of a disk, unless a node begins to leave meanwhile: a leaving node
-    /// relies on the disks of others.
+    /// relies on the disks of others. So does a node on a volume that was rolled back.
     void restore(SimulatedNode node) {
         if (node.isDamaged()) {
             return;
@@ -170,7 +170,10 @@ final class Operator {
                 chance.between(50_000, 1_000_000),
                 () -> {
                     restoring--;
-                    if (leaving == 0 && nodes.contains(node) && node.self().equals(replica)) {
+                    if (leaving == 0
+                            && nodes.contains(node)
+                            && node.self().equals(replica)
+                            && nodes.stream().noneMatch(SimulatedNode::isRolledBack)) {
                         run.tally.add(Count.DISK_RESTORED);
                         node.lose();
                         node.putIn(copy);

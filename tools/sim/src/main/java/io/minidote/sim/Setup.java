@@ -196,8 +196,7 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                                 .toList());
     }
 
-    /// The memory of a node. A limit for the updates of peers ends with the faults, or nothing
-    /// would converge.
+    /// The memory of a node. [TightMemory] raises a limit that the merged data exceeds.
     MemoryLimit memory(long salt) {
         if (kind == Kind.ONLY_CACHE) {
             return CacheClient.MEMORY;

@@ -26,9 +26,6 @@ final class SimulatedDoor {
     /// greetings.
     private static final long HEARD_MICROS = 250_000;
 
-    /// Three greetings, as at a real node.
-    private static final Duration IDENTITY_CHECK = Duration.ofMillis(300);
-
     private static final Duration DRAIN = Duration.ofMillis(500);
 
     /// A request of the door, with the handler of its response.
@@ -44,7 +41,8 @@ final class SimulatedDoor {
     /// The connected peers by name, as the replica was told.
     private final Map<String, Contact> contacts = new TreeMap<>();
 
-    /// The clocks of all nodes at the start; empty once the catch-up has ended or expired.
+    /// The clocks of all nodes at the start or after a freeze; empty once the catch-up has ended or
+    /// expired.
     private Map<ReplicaId, VectorClock> atStart = new TreeMap<>();
 
     private Action.Admit admit = new Action.Admit(false, false);
@@ -63,7 +61,7 @@ final class SimulatedDoor {
     /// have no barrier, which would hide a fault of the other waits.
     void open() {
         if (run.is(Setup.Kind.ONLY_RESTARTS)) {
-            node.hint(new Input.CheckIdentity(IDENTITY_CHECK));
+            node.hint(new Input.CheckIdentity(RolledBackVolumes.CHECK));
         }
         for (var other : nodes.without(node)) {
             if (other.isUp()) {
@@ -75,10 +73,14 @@ final class SimulatedDoor {
             var barrier = run.setup.seed() / 2 % 2 == 0 ? BarrierMode.CHANGES : BarrierMode.OFF;
             node.hint(
                     new Input.CatchUp(new FailoverSettings(P8Available.CATCH_UP, barrier, false)));
-            admit = new Action.Admit(true, true);
-            atStart = shown();
-            waitBegan = run.agenda.micros();
+            beginCatchUp();
         }
+    }
+
+    private void beginCatchUp() {
+        admit = new Action.Admit(true, true);
+        atStart = shown();
+        waitBegan = run.agenda.micros();
     }
 
     private boolean hasWaits() {
@@ -160,6 +162,7 @@ final class SimulatedDoor {
         switch (input) {
             case Input.Connected(var peer) -> contacts.put(peer, new Contact(null, now));
             case Input.Disconnected(var peer) -> contacts.remove(peer);
+            case Input.Stalled(var isFreeze) when isFreeze && hasWaits() -> beginCatchUp();
             case Input.Received(var envelope) -> {
                 var isReport = envelope.message() instanceof PeerMessage.Delivered;
                 contacts.computeIfPresent(

@@ -87,6 +87,12 @@ final class SimulatedNode {
     /// Whether a bit of this disk was changed.
     private boolean damaged;
 
+    /// The own events of the latest replica whose volume was rolled back.
+    private VectorClock rolledBack = VectorClock.EMPTY;
+
+    /// The earliest time of the next start.
+    private long downUntil;
+
     /// @param peers the names of the nodes it is configured with
     SimulatedNode(
             String name,
@@ -120,9 +126,6 @@ final class SimulatedNode {
                         Duration.ZERO);
         release = run.setup.firstRelease(salt);
         memory = run.setup.memory(salt);
-        if (run.isCalm && memory.equals(Setup.TIGHT_MEMORY)) {
-            memory = MemoryLimit.NONE;
-        }
         disk = new SimulatedDisk(chance.seed());
         seenDisk = maker.disk(disk);
         self = maker.identity(name, chance.seed());
@@ -202,7 +205,12 @@ final class SimulatedNode {
 
     /// The replica has answered a request.
     void served() {
-        hasServed = true;
+        hasServed = !isRolledBack();
+    }
+
+    /// Whether it has an earlier state of its volume, and still the same id.
+    boolean isRolledBack() {
+        return rolledBack.get(self) > 0;
     }
 
     VectorClock durable() {
@@ -211,7 +219,7 @@ final class SimulatedNode {
 
     /// Whether it has got a disk with data, and has not started on it yet.
     boolean hasUnreadDisk() {
-        return !fresh && !self.equals(before);
+        return (!fresh && !self.equals(before)) || isRolledBack();
     }
 
     View published() {
@@ -261,7 +269,7 @@ final class SimulatedNode {
     /// Starts from the data on the disk. If there is no room for a start, it stays down until the
     /// next attempt.
     void start() {
-        if (running.isPresent() || !nodes.contains(this)) {
+        if (running.isPresent() || !nodes.contains(this) || run.agenda.micros() < downUntil) {
             return;
         }
         if (starts > 0 && (salt >> starts & 1) == 0) {
@@ -324,12 +332,19 @@ final class SimulatedNode {
         run.tally.add(Count.STARTED_WITH_TABLES, layout().equals(Layout.TINY) ? 1 : 0);
         var recovered = life.durable();
         trace("starts", self + " with " + recovered, recovered.hashCode());
-        run.tell(new Event.Started(self, before, recovered, fresh));
+        var kept = isRolledBack() ? recovered.join(rolledBack) : recovered;
+        run.tell(new Event.Started(self, before, kept, fresh));
         before = self;
         if (!fresh) {
             run.tally.add(Count.RESTARTED);
         }
         fresh = false;
+        if (run.has(Feature.IDENTITY_CHECKS)) {
+            run.tally.add(Count.IDENTITY_CHECKED, recovered.isEmpty() ? 0 : 1);
+            var limit = isRolledBack() ? RolledBackVolumes.LONG_CHECK : RolledBackVolumes.CHECK;
+            run.tell(new Event.BeganIdentityCheck(self, limit));
+            process.addUrgent(new Input.CheckIdentity(limit));
+        }
         // These hints may be wrong.
         for (var peer : run.is(Setup.Kind.ONLY_RESTARTS) ? List.<String>of() : peers) {
             if (chance.percent(70)) {
@@ -423,6 +438,20 @@ final class SimulatedNode {
         durable = VectorClock.EMPTY;
     }
 
+    /// Replaces the disk by an earlier copy, which the node can't tell from the original.
+    ///
+    /// @param micros the time until the next start
+    void rollBack(SimulatedDisk copy, long micros) {
+        var replica = self;
+        rolledBack = VectorClock.EMPTY.with(replica, durable().get(replica));
+        lose();
+        putIn(copy);
+        self = replica;
+        run.tell(new Event.RolledBack(replica));
+        downUntil = run.agenda.micros() + micros;
+        run.agenda.in(micros, this::start);
+    }
+
     /// Archives the disk, and continues as a new replica on an empty one.
     void startOver() {
         run.tally.add(Count.STARTED_OVER);
@@ -457,10 +486,15 @@ final class SimulatedNode {
         hint(result);
     }
 
-    /// Restarts the node without a limit of its memory, if it has one.
-    void liftMemoryLimit() {
-        if (!memory.equals(MemoryLimit.NONE)) {
-            memory = MemoryLimit.NONE;
+    /// Whether updates of peers may lack memory.
+    boolean hasTightMemory() {
+        return memory.reserve() == Setup.TIGHT_MEMORY.reserve();
+    }
+
+    /// Stops the node if the limit differs from its present one. The next start has that limit.
+    void limitMemory(MemoryLimit limit) {
+        if (!memory.equals(limit)) {
+            memory = limit;
             crash(false);
         }
     }
@@ -487,11 +521,7 @@ final class SimulatedNode {
         disk.restart();
         earlier.add(self);
         self = maker.identity(name, chance.seed());
-        try {
-            begin();
-        } catch (IOException failed) {
-            throw new PromiseBroken("P10 identity", name + " cannot renew: " + failed.getMessage());
-        }
+        start();
     }
 
     /// Changes one bit on the disk. The node is down.

@@ -8,6 +8,7 @@ import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.checker.PromiseBroken;
+import io.minidote.state.MemoryLimit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,7 @@ public final class Simulation {
     private final FaultInjector faultInjector;
     private final Optional<StrongOperator> strongOperator;
     private final MoveOperator moveOperator;
+    private final TightMemory tightMemory;
     private final MovingClients movingClients;
     private long events;
 
@@ -119,6 +121,7 @@ public final class Simulation {
                 run.has(Feature.STRONG_KEYS)
                         ? Optional.of(new StrongOperator(run, nodes, chance.split(), workload))
                         : Optional.empty();
+        tightMemory = new TightMemory(run, nodes);
         movingClients = new MovingClients(nodes, run, Feature.FAILOVER.chance(options.seed()));
         moveOperator = new MoveOperator(run, nodes, Feature.MOVE_HOLD.chance(options.seed()));
         for (var node : nodes) {
@@ -205,9 +208,7 @@ public final class Simulation {
             next();
         }
         run.isCalm = true;
-        nodes.stream()
-                .filter(node -> node.memory().equals(Setup.TIGHT_MEMORY))
-                .forEach(SimulatedNode::liftMemoryLimit);
+        tightMemory.start();
         faultInjector.stop();
         stopClients();
         strongOperator.ifPresent(it -> it.stop(faultInjector.everyLinkWorks()));
@@ -274,7 +275,7 @@ public final class Simulation {
         }
         network.healAll();
         nodes.forEach(SimulatedNode::finishUpgrade);
-        nodes.forEach(SimulatedNode::liftMemoryLimit);
+        nodes.forEach(node -> node.limitMemory(MemoryLimit.NONE));
         awaitQuiet();
         runFor(2 * LAST_REPORTS_MICROS);
         new FaultyMember(run, nodes, network, new Chance(options.seed() + 9).split())
@@ -315,6 +316,7 @@ public final class Simulation {
         return !clock.isEmpty()
                 && operator.isDone()
                 && moveOperator.isDone()
+                && tightMemory.isDone()
                 && strongOperator.map(StrongOperator::isDone).orElse(true)
                 && nodes.stream()
                         .allMatch(node ->

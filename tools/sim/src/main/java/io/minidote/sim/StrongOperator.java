@@ -170,9 +170,12 @@ final class StrongOperator {
     }
 
     /// A strong call waits for the updates that it depends on, and those may queue on a slow link,
-    /// or behind the large values of a cache. Further calls would only lengthen that queue.
+    /// behind the large values of a cache, or before a full memory. Further calls would only
+    /// lengthen that queue.
     private boolean hasBacklog() {
-        return (run.has(Feature.SLOW_LINKS) || run.has(Feature.EVICTION))
+        return (run.has(Feature.SLOW_LINKS)
+                        || run.has(Feature.EVICTION)
+                        || nodes.stream().anyMatch(SimulatedNode::hasTightMemory))
                 && nodes.stream().map(node -> node.published().clock()).distinct().count() > 1;
     }
 

@@ -1,19 +1,25 @@
 package io.minidote.sim;
 
 import static io.minidote.sim.BrokenReplicas.breaking;
+import static io.minidote.sim.BrokenReplicas.checker;
 import static io.minidote.sim.DrawnFeaturesTest.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.replica.Action;
+import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.Checkers;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Faults that show only in some conditions of a node: its layout, memory, process and volume.
 @Tag("slow")
 class BrokenNodesTest {
+
+    private static final Input NOTHING = new Input.Unwatch(-1);
 
     /// Records of tables are freed while views can still read them.
     @Test
@@ -33,5 +39,70 @@ class BrokenNodesTest {
                         });
         var result = Simulation.run(with(Feature.TABLES).apply(0), broken, Checkers.all());
         assertThat(result.report()).containsPattern("a record of version \\d+ was freed");
+    }
+
+    /// A restart with more memory would hide this fault.
+    @Test
+    void aReplicaThatNeverRecoversFromFullMemoryIsNoticed() {
+        checker("P5 deliver")
+                .in(shortRuns(Feature.MEMORY_LIMIT_FOR_PEERS))
+                .from(3)
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    private boolean wasFull;
+
+                                    @Override
+                                    Input input(Input input) {
+                                        return wasFull && bringsData(input) ? NOTHING : input;
+                                    }
+
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        wasFull |= actions.stream().anyMatch(it -> isFull(it));
+                                        return actions;
+                                    }
+                                }));
+    }
+
+    private static boolean isFull(Action action) {
+        return action instanceof Action.Note(var text) && text.contains("more than memory.max");
+    }
+
+    private static boolean bringsData(Input input) {
+        return input instanceof Input.Received(var envelope)
+                && (envelope.message() instanceof PeerMessage.Updates
+                        || envelope.message() instanceof PeerMessage.Brief
+                        || envelope.message() instanceof PeerMessage.State);
+    }
+
+    @Test
+    void aReplicaThatServesAfterAFreezeWithoutCatchingUpIsNoticed() {
+        checker("P15 failover")
+                .in(with(Feature.FREEZES, Feature.FAILOVER))
+                .from(5)
+                .notices(replacing(Input.Stalled.class, new Input.Stalled(false)));
+    }
+
+    @Test
+    void aReplicaThatTrustsARolledBackVolumeIsNoticed() {
+        checker("P10 identity")
+                .in(with(Feature.IDENTITY_CHECKS))
+                .from(4)
+                .notices(replacing(Input.CheckIdentity.class, NOTHING));
+    }
+
+    private static Subject.Maker replacing(Class<? extends Input> kind, Input other) {
+        return breaking(real ->
+                new Broken(real) {
+                    @Override
+                    Input input(Input input) {
+                        return kind.isInstance(input) ? other : input;
+                    }
+                });
+    }
+
+    private static LongFunction<SimulationOptions> shortRuns(Feature feature) {
+        return number -> new SimulationOptions(with(feature).apply(number).seed(), 3, 2_000);
     }
 }

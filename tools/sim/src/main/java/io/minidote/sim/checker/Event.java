@@ -32,10 +32,14 @@ public sealed interface Event {
     /// A replica runs.
     ///
     /// @param before its identity when it ran last on this disk; itself unless it was renewed
-    /// @param recovered what its log came back with
+    /// @param recovered what its log came back with. After [RolledBack] also its own later events,
+    ///   which other replicas may have
     /// @param fresh whether the disk was empty
     record Started(ReplicaId at, ReplicaId before, VectorClock recovered, boolean fresh)
             implements Event {}
+
+    /// A replica that starts checks its identity. Without an answer that takes this time.
+    record BeganIdentityCheck(ReplicaId at, Duration limit) implements Event {}
 
     /// The site of a replica that starts, and the copies that its updates need.
     record CopiesRequired(ReplicaId at, CopyRule rule) implements Event {}
@@ -43,10 +47,17 @@ public sealed interface Event {
     /// A replica has crashed. What was asked of it and not answered never will be.
     record Stopped(ReplicaId at) implements Event {}
 
+    /// The process of a replica has stood still until this time, in microseconds.
+    record Thawed(ReplicaId at, long micros) implements Event {}
+
     /// A replica's disk is gone.
     ///
     /// @param elsewhere what the disks that are left hold for certain, taken together
     record Lost(ReplicaId at, VectorClock elsewhere) implements Event {}
+
+    /// The disk of a [Lost] replica was replaced by an earlier copy. It will start under its id,
+    /// and must issue nothing.
+    record RolledBack(ReplicaId at) implements Event {}
 
     /// A replica was forgotten: its disk is set aside, and its node goes on as a new replica on a
     /// fresh one.

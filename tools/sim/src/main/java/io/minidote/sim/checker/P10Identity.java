@@ -28,6 +28,9 @@ final class P10Identity extends Checker {
     /// Replicas whose disk is gone, with how many of their dots were elsewhere.
     private final Map<ReplicaId, Long> lost = new HashMap<>();
 
+    /// Those of them that run on an earlier copy of their disk.
+    private final Set<ReplicaId> rolledBack = new HashSet<>();
+
     /// How many own dots the log of each replica had.
     private final Map<ReplicaId, Long> issued = new HashMap<>();
 
@@ -57,7 +60,10 @@ final class P10Identity extends Checker {
                             "%s is an identity that was used before on another disk",
                             at);
                 }
-                check(!lost.containsKey(at), "%s runs again, and its disk was lost", at);
+                check(
+                        !lost.containsKey(at) || rolledBack.contains(at),
+                        "%s runs again, and its disk was lost",
+                        at);
                 started.add(at);
             }
             case Event.Appended(var at, var tagged) -> {
@@ -65,6 +71,11 @@ final class P10Identity extends Checker {
                 check(
                         started.contains(origin),
                         "%s logged %s of a replica that never ran",
+                        at,
+                        tagged.first());
+                require(
+                        !origin.equals(at) || !rolledBack.contains(at),
+                        "%s runs on an earlier copy of its disk, and has issued %s again",
                         at,
                         tagged.first());
                 if (tagged.payload() instanceof Transaction.Reissued transaction) {
@@ -88,8 +99,11 @@ final class P10Identity extends Checker {
                 forgotten.remove(at);
                 excuse(elsewhere);
             }
+            case Event.RolledBack(var at) -> rolledBack.add(at);
             case Event.SetAside(var at, var elsewhere) -> {
-                forgotten.put(at, 0L);
+                if (!rolledBack.contains(at)) {
+                    forgotten.put(at, 0L);
+                }
                 excuse(elsewhere);
             }
             case Event.PutAside(_, var of, _, var to) -> forgotten.merge(of, to, Math::max);

@@ -57,6 +57,9 @@ public final class P8Available extends Checker {
 
     private final Set<ReplicaId> members = new HashSet<>();
 
+    /// The limit of each replica's latest check of its identity. The catch-up follows that check.
+    private final Map<ReplicaId, Long> checkMicros = new HashMap<>();
+
     /// The first step of each running replica as a member.
     private final Map<ReplicaId, Long> started = new HashMap<>();
 
@@ -125,6 +128,10 @@ public final class P8Available extends Checker {
                     holding.remove(at);
             case Event.Published(var at, _) -> holding.add(at);
             case Event.BeganDrain(var at, var limit) -> drains.put(at, limit);
+            case Event.Thawed(var at, var micros) -> thawed(at, micros);
+            case Event.BeganIdentityCheck(var at, var limit) ->
+                    checkMicros.put(at, limit.toMillis() * 1_000);
+            case Event.RolledBack(var at) -> gone(at);
             case Event.Stopped(var at) -> {
                 drains.remove(at);
                 waiting.remove(at);
@@ -163,6 +170,17 @@ public final class P8Available extends Checker {
         }
     }
 
+    /// The times of a replica begin again after a freeze, and it may catch up as after a start.
+    private void thawed(ReplicaId at, long micros) {
+        for (var each : waiting.getOrDefault(at, Map.of()).values()) {
+            each.since = micros;
+            each.lateSince = Long.MAX_VALUE;
+        }
+        started.replace(at, micros);
+        pausing.replace(at, micros);
+        cutOff.replace(at, micros);
+    }
+
     private boolean pausesBriefly(ReplicaId at, String why) {
         var drain = drains.getOrDefault(at, Duration.ZERO).toMillis() * 1_000;
         var servesAlone =
@@ -176,7 +194,7 @@ public final class P8Available extends Checker {
     /// Whether a request came within the catch-up, with a tenth more for ticks and a slow clock.
     private boolean isEarly(ReplicaId at, Event.Request request) {
         return request.micros() - started.getOrDefault(at, request.micros())
-                < CATCH_UP.toMillis() * 1_100;
+                < (CATCH_UP.toMillis() * 1_000 + checkMicros.getOrDefault(at, 0L)) * 11 / 10;
     }
 
     /// The forgetting of it has begun.
@@ -220,6 +238,7 @@ public final class P8Available extends Checker {
         require(
                 !request.covered()
                         || request.kind() == Event.Kind.TAKE
+                        || micros < started.getOrDefault(at, 0L) + checkMicros.getOrDefault(at, 0L)
                         || !isAnybodys(request.kind())
                         || micros <= each.since + PATIENCE_MICROS,
                 "%s%s has everything for %s %d of %d µs, and has not answered at %d µs",

@@ -1,0 +1,95 @@
+package io.minidote.sim;
+
+import io.minidote.replica.Input;
+import io.minidote.sim.checker.Event;
+import java.util.List;
+
+/// Stops the processes of nodes for a while, as a signal, a paused machine or a garbage collection
+/// does. Their clocks run on. Requests and messages queue up, until the peers end their
+/// connections.
+final class Freezes {
+
+    /// A node notices a stall of this length. Like other limits, it is a tenth of the real one.
+    private static final long STALL_MICROS = 150_000;
+
+    /// Peers end their connections after this silence.
+    private static final long FREEZE_MICROS = 300_000;
+
+    private final Run run;
+    private final Nodes nodes;
+    private final Network network;
+    private final Chance chance;
+
+    /// Ends the latest freeze, unless it is over.
+    private Runnable end = () -> {};
+
+    Freezes(Run run, Nodes nodes, Network network) {
+        this.run = run;
+        this.nodes = nodes;
+        this.network = network;
+        chance = Feature.FREEZES.chance(run.setup.seed());
+        if (run.has(Feature.FREEZES)) {
+            run.agenda.in(chance.between(300_000, 1_200_000), this::strike);
+        }
+    }
+
+    void stop() {
+        end.run();
+    }
+
+    private void strike() {
+        if (run.isCalm) {
+            return;
+        }
+        var length = chance.between(STALL_MICROS, chance.pick(List.of(500_000L, 2_500_000L)));
+        run.agenda.in(length + chance.between(100_000, 800_000), this::strike);
+        var node = nodes.pick(chance);
+        if (node.isUp()) {
+            freeze(node, length);
+        }
+    }
+
+    private void freeze(SimulatedNode node, long length) {
+        var began = run.agenda.micros();
+        run.tally.add(Count.PROCESS_FROZEN);
+        run.trace.step(node.name(), "freezes", length + " µs", length);
+        network.disturb(length);
+        node.process.freeze();
+        if (length > FREEZE_MICROS) {
+            run.agenda.in(FREEZE_MICROS, () -> disconnect(node, length - FREEZE_MICROS));
+        }
+        end = () -> thaw(node, run.agenda.micros() - began);
+        run.agenda.in(length, end);
+    }
+
+    private void disconnect(SimulatedNode node, long micros) {
+        if (node.process.isFrozen()) {
+            for (var other : nodes.without(node)) {
+                network.interrupt(node.name(), other.name(), micros);
+                other.hint(new Input.Disconnected(node.name()));
+                node.hint(new Input.Disconnected(other.name()));
+            }
+            run.agenda.in(micros + chance.between(1, 50_000), () -> connect(node));
+        }
+    }
+
+    private void connect(SimulatedNode node) {
+        for (var other : nodes.without(node)) {
+            if (node.isUp() && other.isUp()) {
+                network.disturb(0);
+                other.hint(new Input.Connected(node.name()));
+                node.hint(new Input.Connected(other.name()));
+            }
+        }
+    }
+
+    private void thaw(SimulatedNode node, long length) {
+        if (node.process.isFrozen()) {
+            run.tell(new Event.Thawed(node.self(), run.agenda.micros()));
+            if (length >= STALL_MICROS) {
+                node.process.addUrgent(new Input.Stalled(length > FREEZE_MICROS));
+            }
+            node.process.thaw();
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.minidote.sim;
+
+import io.minidote.base.Bytes;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Crdt;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.StringValue;
+import io.minidote.replica.Change;
+import io.minidote.replica.Input;
+import io.minidote.sim.checker.Event;
+import io.minidote.state.MemoryLimit;
+import io.minidote.state.Objects;
+import io.minidote.state.View;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+
+/// The operator of nodes with tight memory, after the faults.
+///
+/// A node keeps its limit if the merged data fits. Otherwise it restarts with a limit that just
+/// holds that data. In most runs, ballast then exceeds the limit for a while. After its deletion
+/// the node must catch up by itself.
+final class TightMemory {
+
+    private static final Bytes BALLAST = Bytes.of("ballast");
+    private static final long REVIEW_MICROS = 300_000;
+
+    /// Number of reviews for which the operator waits for a node that has all updates.
+    private static final int PATIENCE = 10;
+
+    /// The same values differ in weight between nodes, by less than this fraction.
+    private static final int DIFFERENCE = 32;
+
+    /// Maximum growth of the data by one reissued update.
+    private static final int GROWTH = 4_096;
+
+    private final Run run;
+    private final Nodes nodes;
+    private final Chance chance;
+    private long ballastUntil;
+    private int waited;
+
+    TightMemory(Run run, Nodes nodes) {
+        this.run = run;
+        this.nodes = nodes;
+        chance = Feature.MEMORY_LIMIT_FOR_PEERS.chance(run.setup.seed());
+    }
+
+    void start() {
+        if (nodes.stream().anyMatch(SimulatedNode::hasTightMemory) && chance.percent(60)) {
+            ballastUntil = run.agenda.micros() + chance.between(1_000_000, 3_000_000);
+            for (var i = chance.between(4, 8); i > 0; i--) {
+                var key = new Key<>(BALLAST, Bytes.of("value" + i), StringValue.TYPE);
+                var assign = new StringValue.Operation.Assign(Bytes.of("v".repeat(1_000)));
+                run.agenda.in(
+                        chance.between(0, 600_000),
+                        () -> update(nodes.pick(chance), List.of(new Change<>(key, assign))));
+            }
+        }
+        if (run.has(Feature.MEMORY_LIMIT_FOR_PEERS)) {
+            review();
+        }
+    }
+
+    boolean isDone() {
+        return run.agenda.micros() >= ballastUntil;
+    }
+
+    private void review() {
+        run.agenda.in(REVIEW_MICROS, this::review);
+        var leading =
+                nodes.stream()
+                        .max(Comparator.comparingLong(node -> node.published().clock().total()))
+                        .orElseThrow();
+        if (isDone()) {
+            deleteBallast(leading);
+        }
+        var views = new ArrayList<>(List.of(leading.published()));
+        for (var node : nodes) {
+            if (views.stream().noneMatch(view -> view.clock().covers(node.published().clock()))) {
+                views.add(node.published());
+            }
+        }
+        if (views.size() == 1 || ++waited == PATIENCE) {
+            waited = 0;
+            nodes.stream().filter(SimulatedNode::hasTightMemory).forEach(node -> fit(node, views));
+        }
+    }
+
+    private void fit(SimulatedNode node, List<View> views) {
+        if (node.hasNothingAside()
+                && views.stream().allMatch(view -> node.published().clock().covers(view.clock()))) {
+            return;
+        }
+        var weight = mergedWeight(views);
+        var needed = weight + weight / DIFFERENCE + (node.hasNothingAside() ? 0 : GROWTH);
+        var limit = node.memory();
+        if (!limit.fits(needed)) {
+            run.tally.add(Count.MEMORY_RAISED);
+            node.limitMemory(
+                    new MemoryLimit(
+                            needed + chance.between(0, 1_500) - limit.reserve(), limit.reserve()));
+        }
+    }
+
+    /// The weight without ballast. An object that differs between the views counts once for each.
+    private static long mergedWeight(List<View> views) {
+        var first = views.getFirst();
+        var weight = first.objects().weight();
+        for (var entry : first.objects().entries(BALLAST)) {
+            weight -= weight(entry);
+        }
+        var counted = new HashSet<Objects.Entry<?, ?, ?>>(); // never iterated
+        for (var view : views) {
+            weight += view.answers().weight();
+            for (var bucket : view.objects().buckets()) {
+                for (var entry : view.objects().entries(bucket)) {
+                    if (counted.add(entry) && view != first && !bucket.equals(BALLAST)) {
+                        weight += weight(entry);
+                    }
+                }
+            }
+        }
+        return weight;
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> long weight(Objects.Entry<S, O, E> entry) {
+        return Objects.weight(entry.key(), entry.state());
+    }
+
+    private void deleteBallast(SimulatedNode node) {
+        var resets = new ArrayList<Change<?, ?, ?>>();
+        node.published()
+                .forEachKey(
+                        BALLAST,
+                        name ->
+                                resets.add(
+                                        new Change<>(
+                                                new Key<>(BALLAST, name, StringValue.TYPE),
+                                                new StringValue.Operation.Reset())));
+        if (!resets.isEmpty()) {
+            run.tally.add(Count.BALLAST_DELETED);
+            update(node, resets);
+        }
+    }
+
+    private static void update(SimulatedNode node, List<Change<?, ?, ?>> changes) {
+        node.ask(
+                Operator.NAME,
+                Event.Kind.UPDATE,
+                VectorClock.EMPTY,
+                Duration.ofMillis(200),
+                List.of(),
+                List.of(),
+                (id, deadline) ->
+                        new Input.Update(id, VectorClock.EMPTY, deadline, Change.all(changes)),
+                Asker.NOBODY);
+    }
+}
