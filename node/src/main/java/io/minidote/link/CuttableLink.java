@@ -136,7 +136,12 @@ public final class CuttableLink implements Link {
         for (var peer : cut) {
             peers.computeIfPresent(peer, (_, below) -> below.disconnected());
         }
-        return new LinkStatus(peers, status.unknownPeer(), status.strangers(), status.refusals());
+        return new LinkStatus(
+                peers,
+                status.unknownPeer(),
+                status.strangers(),
+                status.refusals(),
+                status.unreachable());
     }
 
     @Override

@@ -103,5 +103,9 @@ public interface Link extends AutoCloseable {
         /// All addresses that were learnt and are worth knowing at the next start. Told when they
         /// have changed, never two at a time; unlike the others, it may take its time.
         void learnt(List<PeerAddress> addresses);
+
+        /// The address at which peers reach this node. It is worth knowing at the next start, too:
+        /// a member may have it by then. Told like [#learnt].
+        default void reachedAt(PeerAddress own) {}
     }
 }

@@ -13,7 +13,8 @@ import java.util.TreeSet;
 ///   connection has here
 /// @param peers those it knows beforehand, each name and each address once
 /// @param join places where nodes of unknown names may be found
-/// @param learnt what it had learnt when it last ran
+/// @param learnt what it had learnt when it last ran; an entry with its own name is the address
+///   that it had then
 /// @param maxPeers `limit.peers`: how many it knows at a time, those of `peers` included
 /// @param maxMessage in bytes, follows from `limit.transaction` and `limit.message`; a larger
 ///   message is neither sent nor received

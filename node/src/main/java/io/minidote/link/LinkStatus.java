@@ -1,6 +1,7 @@
 package io.minidote.link;
 
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -10,15 +11,26 @@ import java.util.TreeMap;
 /// @param unknownPeer messages for names that are no peer's, which were not taken
 /// @param strangers connections that were refused, because what came over them was not ours
 /// @param refusals the places that last refused this node, or that this node refuses, and why
+/// @param unreachable the addresses at which connections between this node and its peers fail
 public record LinkStatus(
         SortedMap<String, Peer> peers,
         long unknownPeer,
         long strangers,
-        SortedMap<String, String> refusals) {
+        SortedMap<String, String> refusals,
+        List<Unreachable> unreachable) {
 
     public LinkStatus {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
         refusals = Collections.unmodifiableSortedMap(new TreeMap<>(refusals));
+        unreachable = List.copyOf(unreachable);
+    }
+
+    public LinkStatus(
+            SortedMap<String, Peer> peers,
+            long unknownPeer,
+            long strangers,
+            SortedMap<String, String> refusals) {
+        this(peers, unknownPeer, strangers, refusals, List.of());
     }
 
     /// @param connected the last hint given about this peer

@@ -14,15 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The addresses a node has learnt, kept in the file `peers` of its data directory, a line each.
 ///
 /// So a node that once joined by an address finds its cluster again even if that address is gone.
-/// The file is optional: a missing or malformed one counts as empty.
+/// The file `address` has the node's own address in the same form. Both files are optional: a
+/// missing or malformed one counts as empty.
 final class KnownPeers {
 
-    private static final String FILE = "peers";
-    private static final String NEW_FILE = "peers.new";
+    private static final String PEERS = "peers";
+    private static final String OWN = "address";
 
     private final Optional<Path> folder;
 
@@ -32,44 +34,58 @@ final class KnownPeers {
     }
 
     List<PeerAddress> read() {
+        return Stream.concat(read(PEERS).stream(), read(OWN).stream()).toList();
+    }
+
+    private List<PeerAddress> read(String name) {
         var known = new ArrayList<PeerAddress>();
         folder.ifPresent(here -> {
             try {
-                for (var line : Files.readAllLines(here.resolve(FILE))) {
+                for (var line : Files.readAllLines(here.resolve(name))) {
                     known.add(PeerAddress.parse(line));
                 }
             } catch (NoSuchFileException _) {
                 return; // nothing was learnt yet
             } catch (IOException | IllegalArgumentException nonsense) {
-                LOG.warn("passed over the rest of {}: {}", here.resolve(FILE), "" + nonsense);
+                LOG.warn("passed over the rest of {}: {}", here.resolve(name), "" + nonsense);
             }
         });
         return known;
     }
 
     void write(List<PeerAddress> addresses) {
+        write(PEERS, addresses);
+    }
+
+    void writeOwn(PeerAddress address) {
+        write(OWN, List.of(address));
+    }
+
+    private void write(String name, List<PeerAddress> addresses) {
         folder.ifPresent(here -> {
             try {
-                replace(here, addresses);
+                replace(here, name, addresses);
             } catch (IOException failed) {
                 LOG.warn("the addresses of peers are not kept: {}", failed.getMessage());
             }
         });
     }
 
-    private static void replace(Path folder, List<PeerAddress> addresses) throws IOException {
+    private static void replace(Path folder, String name, List<PeerAddress> addresses)
+            throws IOException {
         var text =
                 addresses.stream()
                         .map(address -> address + "\n")
                         .collect(Collectors.joining())
                         .getBytes(StandardCharsets.US_ASCII);
         var disk = FileDisk.in(folder);
-        Files.deleteIfExists(folder.resolve(NEW_FILE));
-        try (var file = disk.create(NEW_FILE, 0)) {
+        var newName = name + ".new";
+        Files.deleteIfExists(folder.resolve(newName));
+        try (var file = disk.create(newName, 0)) {
             file.write(0, ByteBuffer.wrap(text));
             file.sync();
         }
-        disk.rename(NEW_FILE, FILE);
+        disk.rename(newName, name);
         disk.sync();
     }
 }

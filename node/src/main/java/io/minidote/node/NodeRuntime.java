@@ -12,6 +12,7 @@ import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.Priority;
 import io.minidote.memory.MemoryGuard;
+import io.minidote.node.report.LinkObstacles;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -168,17 +169,11 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
         return loop.gateway().serving() instanceof Serving.Yes;
     }
 
-    /// The progress includes the peers that refuse this node: that may be the reason.
+    /// The progress includes the refusals and failures of the link: they may be the reason.
     Serving serving() {
         var serving = loop.gateway().serving();
         if (serving instanceof Serving.NotYet(var progress) && link.isPresent()) {
-            var refusals = new StringBuilder(progress);
-            link.get()
-                    .status()
-                    .refusals()
-                    .forEach((place, why) ->
-                            refusals.append("; not welcome at %s: %s".formatted(place, why)));
-            return new Serving.NotYet(refusals.toString());
+            return new Serving.NotYet(LinkObstacles.explain(progress, link.get().status()));
         }
         return serving instanceof Serving.Yes && awaitsShards()
                 ? new Serving.NotYet(shard.orElseThrow().progress())

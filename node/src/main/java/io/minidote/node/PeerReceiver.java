@@ -157,6 +157,11 @@ final class PeerReceiver implements Link.Receiver {
         knownPeers.write(addresses);
     }
 
+    @Override
+    public void reachedAt(PeerAddress own) {
+        knownPeers.writeOwn(own);
+    }
+
     private void refuse(String peer, String why) {
         if (malformed.getAndIncrement() == 0) {
             LOG.warn("a message from {} made no sense and was dropped: {}", peer, why);

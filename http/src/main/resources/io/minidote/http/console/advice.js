@@ -132,6 +132,9 @@ function* troubles(status) {
   for (const { at, why } of status.refusals) {
     yield ['warn', `${at} refuses this node: ${why}`, ''];
   }
+  for (const { running, why } of status.unreachable ?? []) {
+    if (running) yield ['warn', why, ''];
+  }
   if (!status.upgrade.complete && status.upgrade.earlier_release.length) {
     yield ['warn', `Not upgraded yet: ${status.upgrade.earlier_release.map(short).join(', ')}`,
       'New features wait until all members run this release.'];

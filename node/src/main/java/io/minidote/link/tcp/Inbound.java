@@ -243,7 +243,9 @@ final class Inbound {
                 } else {
                     asked = true;
                 }
-                answer(new LinkFrame.Welcome(self.over(connection.localAddress())));
+                var own = self.over(connection.localAddress());
+                found.ifPresent(caller -> caller.reachability.met(own.address()));
+                answer(new LinkFrame.Welcome(own));
             }
             case LinkFrame.Foreign(var version) -> {
                 greeted = true;

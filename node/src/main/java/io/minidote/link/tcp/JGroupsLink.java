@@ -140,6 +140,7 @@ public final class JGroupsLink implements Link {
             var gone = speaking.remove(peer);
             if (gone != null) {
                 gone.outbound().close();
+                gone.outbound().dropRefusals();
                 gone.thread().interrupt();
             }
         }
@@ -209,7 +210,11 @@ public final class JGroupsLink implements Link {
         var status = new TreeMap<String, LinkStatus.Peer>();
         peers.all().forEach(peer -> status.put(peer.name, peer.status()));
         return new LinkStatus(
-                status, unknownPeer.get(), rejectedConnections.refused(), refusals.all());
+                status,
+                unknownPeer.get(),
+                rejectedConnections.refused(),
+                refusals.all(),
+                peers.unreachable());
     }
 
     @Override
@@ -217,6 +222,7 @@ public final class JGroupsLink implements Link {
         if (closed.getCount() == 0) {
             return;
         }
+        discovery.remember();
         closed.countDown();
         relay.target = null;
         peers.all().forEach(Peer::close);
@@ -275,8 +281,7 @@ public final class JGroupsLink implements Link {
         public Optional<Peer> introduced(Introduction introduction, String to, InetAddress from) {
             if (!to.isEmpty() && !to.equals(self.name())) {
                 throw new Inbound.Refused(
-                        "%s expected to find %s here, but this is %s"
-                                .formatted(introduction.name(), to, self.name()));
+                        Refusals.OTHER_NODE.formatted(introduction.name(), to) + self.name());
             }
             if (self.is(introduction)) {
                 return Optional.empty(); // we have asked ourselves
@@ -429,6 +434,14 @@ public final class JGroupsLink implements Link {
             var current = target;
             if (current != null) {
                 current.learnt(addresses);
+            }
+        }
+
+        @Override
+        public void reachedAt(PeerAddress own) {
+            var current = target;
+            if (current != null) {
+                current.reachedAt(own);
             }
         }
     }

@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,9 @@ final class Outbound implements Runnable {
     private final Lookup lookup;
     private final Refusals refusals;
 
+    /// The places that have refused a hello for this peer.
+    private final Set<Place> refusing = ConcurrentHashMap.newKeySet();
+
     /// The connection in use, or the last one.
     private volatile @Nullable PeerClient line;
 
@@ -49,24 +54,28 @@ final class Outbound implements Runnable {
     public void run() {
         var pause = FIRST_PAUSE_NANOS;
         var attempt = 0;
+        var isLead = false;
         try {
             while (!peer.sendQueue.closed()) {
-                var address = peer.address(attempt);
+                // Leads take every other attempt at most, and no turn of the known addresses.
+                var lead = isLead ? null : peer.lead.getAndSet(null);
+                isLead = lead != null;
+                var address =
+                        lead == null ? peer.address(attempt) : new PeerAddress(peer.name, lead);
                 var began = System.nanoTime();
                 try {
                     if (!peer.isBanned()) {
-                        speak(open(address.place()), address);
+                        connect(address);
                     }
                 } catch (InterruptedException closing) {
                     return;
                 } catch (PeerClient.Refused refused) {
-                    peer.bansUs = refused.why.equals(Refusals.BANNED.formatted(self.name()));
-                    refusals.refused(address.place(), refused.why);
-                    attempt++;
+                    refused(address.place(), refused.why);
+                    attempt += isLead ? 0 : 1;
                 } catch (Exception broken) {
                     peer.isDown = broken instanceof ConnectException;
                     LOG.debug("{}: no connection to {}: {}", self.name(), address, "" + broken);
-                    attempt++;
+                    attempt += isLead ? 0 : 1;
                 }
                 peer.wasTried |= attempt != 1 || !wasSlowHandshake(began);
                 pause = peer.hearing() ? FIRST_PAUSE_NANOS : pause;
@@ -78,6 +87,22 @@ final class Outbound implements Runnable {
             return;
         } finally {
             close();
+        }
+    }
+
+    private void refused(Place place, String why) {
+        peer.bansUs = why.equals(Refusals.BANNED.formatted(self.name()));
+        refusals.refused(place, why);
+        refusing.add(place);
+        peer.reachability.refused(place);
+        refusals.otherNode(why, peer.name).ifPresent(other -> peers.sighted(other, place));
+    }
+
+    /// The refusals on the way to this peer don't matter any more.
+    void dropRefusals() {
+        for (var place : refusing) {
+            refusing.remove(place);
+            refusals.welcome(place);
         }
     }
 
@@ -97,6 +122,9 @@ final class Outbound implements Runnable {
     void watch() {
         if (peer.isBanned()) {
             close();
+        }
+        if (peer.connected()) {
+            dropRefusals();
         }
         var current = line;
         if (current != null
@@ -129,11 +157,28 @@ final class Outbound implements Runnable {
         }
     }
 
-    private void speak(PeerClient open, PeerAddress address) throws Exception {
-        var introduction = open.introduce(peer.name, self.options().silence().toNanos());
-        if (self.is(introduction)) {
-            throw new IOException("%s leads back to this node".formatted(address));
+    private void connect(PeerAddress address) throws Exception {
+        PeerClient open;
+        Introduction introduction;
+        try {
+            open = open(address.place());
+            introduction = open.introduce(peer.name, self.options().silence().toNanos());
+            if (self.is(introduction)) {
+                throw new IOException("%s leads back to this node".formatted(address));
+            }
+        } catch (PeerClient.Refused answered) {
+            throw answered;
+        } catch (Exception failed) {
+            peer.reachability.failed(address.place(), failed);
+            throw failed;
         }
+        peer.reachability.reached();
+        peer.reachability.met(open.own());
+        speak(open, address, introduction);
+    }
+
+    private void speak(PeerClient open, PeerAddress address, Introduction introduction)
+            throws Exception {
         peer.bansUs = false;
         peer.isDown = false;
 

@@ -4,10 +4,12 @@ import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.LinkStatus;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.Place;
 import io.minidote.link.SendQueue;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,11 @@ final class Peer {
     final AtomicLong plainBytes = new AtomicLong();
     final AtomicLong wireBytes = new AtomicLong();
     final Throughput throughput = new Throughput(System.nanoTime());
+    final Reachability reachability;
+
+    /// A place where a node with its name has answered a hello for another node. It is tried once,
+    /// and never stored or passed on.
+    final AtomicReference<@Nullable Place> lead = new AtomicReference<>();
 
     /// The writer of the open connection to it.
     volatile @Nullable Transmitter transmitter;
@@ -92,6 +99,7 @@ final class Peer {
         this.told = told;
         this.sendQueue = new SendQueue(options.queueBytes());
         this.silenceNanos = options.silence().toNanos();
+        this.reachability = new Reachability(name, options.silence());
         this.receiver = receiver;
     }
 
@@ -272,7 +280,9 @@ final class Peer {
     }
 
     /// Silence makes no noise: to be called from time to time.
-    void watch() {
+    ///
+    /// @param isNeeded whether this node waits for the peer
+    void watch(boolean isNeeded) {
         var open = transmitter;
         var hasBacklog = sendQueue.bytes() > 0 || open != null && open.hasUnfinished();
         throughput.note(System.nanoTime(), sentBytes.get(), hasBacklog);
@@ -281,6 +291,11 @@ final class Peer {
             tell();
         } finally {
             lock.unlock();
+        }
+        if (connected || isBanned) {
+            reachability.reset();
+        } else {
+            reachability.examine(unheardNanos() >= silenceNanos && !hearing(), isNeeded);
         }
     }
 
@@ -306,6 +321,10 @@ final class Peer {
     /// Does not wait for a hint that is being told.
     boolean connected() {
         return connected;
+    }
+
+    boolean wasConnected() {
+        return wasConnected;
     }
 
     /// A slow first connection is replaced, so for a moment no direction may work.

@@ -1,6 +1,7 @@
 package io.minidote.link.tcp;
 
 import io.minidote.base.Decoded;
+import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import io.minidote.link.tls.TlsSockets;
 import java.io.DataInput;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -40,6 +42,9 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
     private volatile @Nullable String certified;
 
     private volatile @Nullable Consumer<LinkFrame.Receipt> receipts;
+
+    /// The address of this node in the hello.
+    private @Nullable PeerAddress own;
 
     /// @param place what `host` and its port were found by
     /// @param ended called when the connection is over, from whichever side
@@ -98,9 +103,9 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
     Introduction introduce(String to, long nanos) throws Exception {
         try {
             start();
-            write(
-                    new LinkFrame.Hello(self.over(localAddress()), to)
-                            .encode(LinkFrame.MAX_HELLO_BYTES));
+            var introduction = self.over(localAddress());
+            own = introduction.address();
+            write(new LinkFrame.Hello(introduction, to).encode(LinkFrame.MAX_HELLO_BYTES));
         } catch (Exception broken) {
             if (!answer.isCompletedExceptionally()) {
                 throw broken;
@@ -126,6 +131,11 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
                     ? refused
                     : new IOException(broken.getCause());
         }
+    }
+
+    /// The address that [#introduce] has given for this node.
+    PeerAddress own() {
+        return Objects.requireNonNull(own);
     }
 
     /// Accepts receipts from now on. The listener is called by the thread that reads them.

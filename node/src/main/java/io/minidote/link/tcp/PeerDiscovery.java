@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -51,6 +52,12 @@ final class PeerDiscovery implements Runnable {
     private final ArrayDeque<Place> rivals = new ArrayDeque<>();
     private List<PeerAddress> told;
 
+    /// The address at which peers reached this node last. Guarded by this.
+    private Optional<PeerAddress> own;
+
+    /// Its address in the last run, unless that still leads to this node.
+    private Optional<Place> former;
+
     /// The connection of the current question, or of the last one.
     private volatile @Nullable PeerClient asking;
 
@@ -68,7 +75,10 @@ final class PeerDiscovery implements Runnable {
         this.refusals = refusals;
         this.receiver = receiver;
         this.closed = closed;
-        this.told = self.options().learnt();
+        var learnt = self.options().learnt();
+        told = learnt.stream().filter(each -> !each.name().equals(self.name())).toList();
+        own = learnt.stream().filter(each -> each.name().equals(self.name())).findFirst();
+        former = own.map(PeerAddress::place).filter(it -> !it.equals(self.options().advertise()));
     }
 
     /// Another node with our own name is reported there; we shall ask.
@@ -95,6 +105,7 @@ final class PeerDiscovery implements Runnable {
             do {
                 if (round++ % SELDOM == 0 || !peers.anyConnected()) {
                     look();
+                    askFormer();
                 }
                 askRivals();
                 remember();
@@ -118,6 +129,43 @@ final class PeerDiscovery implements Runnable {
             }
         }
         answered = answers;
+    }
+
+    /// After a swap of two addresses, only its own former address leads a node to the other one.
+    ///
+    /// The hello is meant for this node itself. So any other node refuses it and gives its name,
+    /// and a stranger learns no address.
+    private void askFormer() throws InterruptedException {
+        if (former.isEmpty()) {
+            return;
+        }
+        if (peers.all().stream().allMatch(Peer::connected)) {
+            former = Optional.empty();
+            return;
+        }
+        var place = former.get();
+        try {
+            var host = lookup.addresses(place.host()).getFirst();
+            var line = new PeerClient(self, host, place, () -> {});
+            asking = line;
+            try {
+                if (self.is(line.introduce(self.name(), ANSWER_NANOS))) {
+                    former = Optional.empty();
+                }
+            } finally {
+                line.abandon();
+            }
+        } catch (PeerClient.Refused refused) {
+            var other = refusals.otherNode(refused.why, self.name());
+            other.ifPresent(name -> peers.sighted(name, place));
+            if (other.filter(this::isKnown).isPresent()) {
+                former = Optional.empty();
+            }
+        } catch (InterruptedException closing) {
+            throw closing;
+        } catch (Exception broken) {
+            LOG.debug("{}: nobody answers at {}: {}", self.name(), place, "" + broken);
+        }
     }
 
     private boolean isKnown(String name) {
@@ -169,8 +217,15 @@ final class PeerDiscovery implements Runnable {
             var introduction = line.introduce("", ANSWER_NANOS);
             refusals.welcome(at);
             refusals.welcome(spot.place());
-            if (!self.is(introduction) && peers.learn(introduction.address()).isEmpty()) {
-                LOG.debug("{}: no room to know {}", self.name(), introduction.address());
+            if (!self.is(introduction)) {
+                peers.learn(introduction.address())
+                        .ifPresentOrElse(
+                                peer -> peer.reachability.met(line.own()),
+                                () ->
+                                        LOG.debug(
+                                                "{}: no room to know {}",
+                                                self.name(),
+                                                introduction.address()));
             }
             return introduction.name();
         } catch (PeerClient.Refused refused) {
@@ -185,11 +240,17 @@ final class PeerDiscovery implements Runnable {
         return "";
     }
 
-    private void remember() {
+    /// Also called before the link closes, so that a short run loses no address.
+    synchronized void remember() {
         var learnt = peers.learnt();
         if (!learnt.equals(told)) {
             told = learnt;
             receiver.learnt(learnt);
+        }
+        var reached = peers.own();
+        if (reached.isPresent() && !reached.equals(own)) {
+            own = reached;
+            receiver.reachedAt(reached.get());
         }
     }
 }

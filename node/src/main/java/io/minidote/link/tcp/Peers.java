@@ -2,6 +2,8 @@ package io.minidote.link.tcp;
 
 import io.minidote.link.Link;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.Place;
+import io.minidote.link.Unreachable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -87,6 +89,28 @@ final class Peers {
         }
     }
 
+    /// A node has given its name in a refusal. Only a known peer is sought there, and by a hello
+    /// with its name: certificate, cluster and ban are checked as for any other address.
+    void sighted(String name, Place place) {
+        find(name).filter(peer -> !peer.connected()).ifPresent(peer -> peer.lead.set(place));
+    }
+
+    /// The address at which peers have reached this node since its start.
+    Optional<PeerAddress> own() {
+        return byName.values().stream()
+                .filter(Peer::wasConnected)
+                .flatMap(peer -> peer.reachability.own().stream())
+                .findFirst();
+    }
+
+    /// As of the last [#watch].
+    List<Unreachable> unreachable() {
+        return byName.values().stream()
+                .filter(peer -> !peer.connected())
+                .flatMap(peer -> peer.reachability.findings().stream())
+                .toList();
+    }
+
     /// Forgets nodes that have been silent for too long.
     void forgetTheGone() {
         var nanos = self.options().forgetAfter().toNanos();
@@ -132,7 +156,7 @@ final class Peers {
                 isRefused |= peer.bansUs;
                 hasMember |= peer.connected();
             }
-            peer.watch();
+            peer.watch(standing.members().isEmpty() || standing.members().contains(peer.name));
             peer.heardAt().ifPresent(now::add);
         }
         isExpelled = isRefused && !hasMember;

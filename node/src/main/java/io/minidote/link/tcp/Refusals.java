@@ -2,6 +2,7 @@ package io.minidote.link.tcp;
 
 import io.minidote.link.Place;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -22,6 +23,10 @@ final class Refusals {
     /// The refusal of a banned node.
     static final String BANNED = "%s is expelled, or listed in peer.banned";
 
+    /// The refusal of a hello that is meant for another node; the name of the refusing node
+    /// follows. The caller reads that name, so the words are part of the protocol.
+    static final String OTHER_NODE = "%s expected to find %s here, but this is ";
+
     /// A refused node asks again within this time.
     private static final long LATELY_NANOS = 6_000_000_000L;
 
@@ -40,6 +45,14 @@ final class Refusals {
         if (isNew(place.toString(), why)) {
             LOG.warn("{} is not welcome at {}: {}", self, place, why);
         }
+    }
+
+    /// The name of the node that has refused a hello for `expected`, if that is the reason.
+    Optional<String> otherNode(String why, String expected) {
+        var words = OTHER_NODE.formatted(self, expected);
+        return why.startsWith(words)
+                ? Optional.of(why.substring(words.length()))
+                : Optional.empty();
     }
 
     boolean isNameInUse() {

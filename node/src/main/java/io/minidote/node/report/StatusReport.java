@@ -334,6 +334,7 @@ public record StatusReport(
         values.put("faults", faults.values());
         values.put("certificates", certificates.values());
         values.put("refusals", refusals());
+        values.put("unreachable", link.map(LinkObstacles::values).orElse(List.of()));
         values.put("unprotected", unprotected);
         searchAdvice.ifPresent(advice -> values.put("search_advice", advice));
         if (!shards.isEmpty()) {

@@ -286,6 +286,7 @@ public final class StatusText {
                                                 "refused",
                                                 "by %s: %s".formatted(place, why),
                                                 (before, next) -> before + "; " + next)));
+        report.link().flatMap(LinkObstacles::text).ifPresent(text -> facts.put("no link", text));
         return facts;
     }
 

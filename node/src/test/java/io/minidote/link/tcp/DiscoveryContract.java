@@ -20,6 +20,8 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// How nodes find each other over TCP, in addition to what every link does.
 abstract class DiscoveryContract extends LinkContract {
@@ -218,6 +220,66 @@ abstract class DiscoveryContract extends LinkContract {
         within(() -> assertThat(a.status().strangers()).isPositive()); // counted after the refusal
         assertThat(a.status().peers()).isEmpty();
         assertThat(b.status().peers()).isEmpty();
+    }
+
+    /// Each letter of `order` is the node that now has the address of a, b, c and d in turn.
+    @ParameterizedTest
+    @ValueSource(strings = {"ba", "bca", "bac", "badc"})
+    void membersThatExchangeAddressesFindEachOther(String order) throws Exception {
+        var names = order.chars().sorted().mapToObj(Character::toString).toList();
+        var before = names.stream().map(this::address).toList();
+        var now = new ArrayList<PeerAddress>();
+        var started = new TreeMap<String, Link>();
+        var recorders = new TreeMap<String, Recorder>();
+        for (var name : names) {
+            now.add(new PeerAddress(name, before.get(order.indexOf(name)).place()));
+            recorders.put(name, member(1, names.toArray(String[]::new)));
+            started.put(name, start(knowing(now.getLast(), before), recorders.get(name)));
+        }
+
+        for (var name : names) {
+            var others = now.stream().filter(each -> !each.name().equals(name)).toList();
+            within(() -> {
+                var status = started.get(name).status();
+                assertThat(status.peers().values()).allMatch(LinkStatus.Peer::connected);
+                assertThat(status.refusals()).isEmpty();
+                assertThat(recorders.get(name).learnt()).isEqualTo(others);
+            });
+        }
+    }
+
+    /// An empty node would join the cluster of a node that it learns of.
+    @Test
+    void strangersAtKnownAddressesStayStrangers() throws Exception {
+        var known = List.of(address("b"), address("c"));
+        var atEmpty = new Recorder();
+        var empty = start(knowing(new PeerAddress("x", address("c").place()), List.of()), atEmpty);
+        var foreign =
+                start(
+                        knowing(new PeerAddress("c", address("b").place()), List.of()),
+                        member(2, "c"));
+        var atA = member(1, "a", "b", "c");
+        var a = start(knowing(address("a"), known), atA);
+
+        within(() ->
+                assertThat(a.status().refusals().values())
+                        .anyMatch(why -> why.endsWith("c to cluster 0000000000000002")));
+        within(() -> assertThat(empty.status().strangers()).isGreaterThan(3));
+        assertThat(atA.hints()).isEmpty();
+        assertThat(a.status().peers()).containsOnlyKeys("b", "c");
+        assertThat(atA.learnt()).isSubsetOf(known);
+        assertThat(empty.status().peers()).isEmpty();
+        assertThat(foreign.status().peers()).isEmpty();
+    }
+
+    static Recorder member(long cluster, String... members) {
+        var recorder = new Recorder();
+        recorder.stand(cluster, members);
+        return recorder;
+    }
+
+    static LinkOptions knowing(PeerAddress self, List<PeerAddress> learnt) {
+        return paced(LinkOptions.of(self, List.of())).knowing(learnt);
     }
 
     static LinkOptions paced(LinkOptions options) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
 import io.minidote.link.Certificates;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.PeerAddress;
@@ -287,6 +288,54 @@ public class TlsLinkTest extends JGroupsLinkTest {
         within(() -> assertThat(atA.hints()).contains("+c").doesNotContain("+b"));
         assertThat(a.unnamedCertificates()).containsExactly("a");
         assertThat(c.unnamedCertificates()).containsExactly("a");
+    }
+
+    @Test
+    void aMemberAtAnotherAddressNeedsItsOwnCertificate() throws Exception {
+        var ofP = cluster.issue("p", "EC", List.of("-ext", "san=uri:urn:minidote:node:p"));
+        var ofQ = cluster.issue("q", "EC", List.of("-ext", "san=uri:urn:minidote:node:q"));
+        var before = List.of(address("p"), address("q"));
+        var moved = new PeerAddress("q", address("p").place());
+        var atP = member(1, "p", "q");
+        var p =
+                start(
+                        knowing(new PeerAddress("p", address("q").place()), before).secured(ofP),
+                        atP);
+        var sockets = Credentials.read(ofP).context().getServerSocketFactory();
+        try (var impostor =
+                sockets.createServerSocket(moved.port(), 50, InetAddress.getByName(moved.host()))) {
+            impostor.setSoTimeout(20_000);
+            within(() -> {
+                answerAs(moved, impostor);
+                assertThat(p.status().refusals().values())
+                        .anyMatch(why -> why.contains("q shows the certificate of the node 'p'"));
+            });
+        }
+        assertThat(atP.learnt()).doesNotContain(moved);
+
+        start(knowing(moved, before).secured(ofQ), member(1, "p", "q"));
+
+        within(() -> assertThat(atP.hints()).containsExactly("+q"));
+    }
+
+    /// Answers the next hello as the node `claimed` would.
+    private static void answerAs(PeerAddress claimed, ServerSocket listening) {
+        try (var socket = listening.accept()) {
+            var in = new DataInputStream(socket.getInputStream());
+            var frame = LinkFrame.decode(in.readNBytes(in.readInt()));
+            var hello = (LinkFrame.Hello) ((Decoded.Value<LinkFrame>) frame).value();
+            var why =
+                    "%s expected to find %s here, but this is %s"
+                            .formatted(hello.from().name(), hello.to(), claimed.name());
+            LinkFrame answer =
+                    hello.to().equals(claimed.name())
+                            ? new LinkFrame.Welcome(new Introduction(1, 1, claimed))
+                            : new LinkFrame.Refusal(LinkFrame.VERSION, why);
+            socket.getOutputStream().write(framed(answer));
+            var _ = in.readAllBytes();
+        } catch (IOException _) {
+            // The caller has hung up.
+        }
     }
 
     @Test
