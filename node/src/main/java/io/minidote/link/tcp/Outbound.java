@@ -100,7 +100,7 @@ final class Outbound implements Runnable {
 
     /// The refusals on the way to this peer don't matter any more.
     void dropRefusals() {
-        for (var place : refusing) {
+        for (var place : List.copyOf(refusing)) {
             refusing.remove(place);
             refusals.welcome(place);
         }
