@@ -10,7 +10,9 @@ import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.Objects;
+import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.View;
+import io.minidote.store.Layout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +33,7 @@ final class TightMemory {
     private static final int PATIENCE = 10;
 
     /// The same values differ in weight between nodes, by less than this fraction.
-    private static final int DIFFERENCE = 32;
+    private static final int DIFFERENCE = 16;
 
     /// Maximum growth of the data by one reissued update.
     private static final int GROWTH = 4_096;
@@ -94,7 +96,7 @@ final class TightMemory {
                 && views.stream().allMatch(view -> node.published().clock().covers(view.clock()))) {
             return;
         }
-        var weight = mergedWeight(views);
+        var weight = mergedWeight(views, node.layout());
         var needed = weight + weight / DIFFERENCE + (node.hasNothingAside() ? 0 : GROWTH);
         var limit = node.memory();
         if (!limit.fits(needed)) {
@@ -105,29 +107,28 @@ final class TightMemory {
         }
     }
 
-    /// The weight without ballast. An object that differs between the views counts once for each.
-    private static long mergedWeight(List<View> views) {
-        var first = views.getFirst();
-        var weight = first.objects().weight();
-        for (var entry : first.objects().entries(BALLAST)) {
-            weight -= weight(entry);
-        }
+    /// The weight without ballast. Tables are lighter than values, so it depends on the layout. An
+    /// object that differs between the views counts once for each.
+    private static long mergedWeight(List<View> views, Layout layout) {
+        var weight = 0L;
         var counted = new HashSet<Objects.Entry<?, ?, ?>>(); // never iterated
         for (var view : views) {
-            weight += view.answers().weight();
+            var objects = Objects.in(layout);
             for (var bucket : view.objects().buckets()) {
                 for (var entry : view.objects().entries(bucket)) {
-                    if (counted.add(entry) && view != first && !bucket.equals(BALLAST)) {
-                        weight += weight(entry);
+                    if (!bucket.equals(BALLAST) && counted.add(entry)) {
+                        put(objects, entry);
                     }
                 }
             }
+            weight += objects.build().weight() + view.answers().weight();
         }
         return weight;
     }
 
-    private static <S extends Crdt<S, O, E>, O, E> long weight(Objects.Entry<S, O, E> entry) {
-        return Objects.weight(entry.key(), entry.state());
+    private static <S extends Crdt<S, O, E>, O, E> void put(
+            ObjectsBuilder objects, Objects.Entry<S, O, E> entry) {
+        objects.put(entry.key(), entry.state());
     }
 
     private void deleteBallast(SimulatedNode node) {
