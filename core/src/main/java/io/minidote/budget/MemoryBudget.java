@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +45,7 @@ public final class MemoryBudget {
     private volatile Runnable youngCollection = () -> {};
     private volatile @Nullable Supplier<Headroom> meter;
     private volatile @Nullable Headroom latest;
+    private volatile @Nullable LongPredicate trial;
 
     /// @param largestHeap the JVM's limit
     /// @param used measures the used heap, with its garbage
@@ -64,6 +66,18 @@ public final class MemoryBudget {
     public void collectWith(Runnable young, Runnable whole) {
         youngCollection = young;
         collection = whole;
+    }
+
+    /// Replaces collections by trials, in a heap that belongs to an embedding program.
+    ///
+    /// @param hasRoom whether this many more bytes fit; null restores the collections
+    public void tryWith(@Nullable LongPredicate hasRoom) {
+        trial = hasRoom;
+    }
+
+    /// Whether [#collect] has an effect.
+    public boolean collects() {
+        return trial == null;
     }
 
     /// Sets the wait for the snapshot in progress, which precedes the refusal of a modest request.
@@ -95,7 +109,9 @@ public final class MemoryBudget {
     }
 
     public void collect() {
-        collection.run();
+        if (collects()) {
+            collection.run();
+        }
     }
 
     private Headroom headroom() {
@@ -141,6 +157,10 @@ public final class MemoryBudget {
         if (needed >= size - reserve()) {
             return free - slack;
         }
+        var hasRoom = trial;
+        if (hasRoom != null) {
+            return hasRoom.test(needed) ? needed : free - slack;
+        }
         if (claim == Claim.REQUEST && needed <= freeOfSurvivors(claim) - slack) {
             youngCollection.run();
             free = freeOfSurvivors(claim) - slack;
@@ -167,7 +187,7 @@ public final class MemoryBudget {
     }
 
     /// The room for a whole request whose size is estimated before it begins. An eighth of the heap
-    /// needs no measurement, so a program that embeds a node rarely sees a collection.
+    /// needs no measurement, so a program that embeds a node rarely takes a trial.
     ///
     /// @param taken the share of `needed` that the request has allocated already
     public long roomForRequest(long needed, long taken) {

@@ -11,6 +11,7 @@ public final class Eviction {
     private volatile EvictionPolicy policy = EvictionPolicy.NOEVICTION;
     private volatile long max;
     private volatile long room = Long.MAX_VALUE;
+    private volatile boolean isLogFull;
     private volatile Predicate<Bytes> buckets = databases(16);
 
     /// Null unless the policy depends on the use of keys.
@@ -55,6 +56,15 @@ public final class Eviction {
     /// Whether the process has no memory for more data.
     public boolean isProcessFull() {
         return room != Long.MAX_VALUE;
+    }
+
+    /// Sets whether the log lies in a heap that is full. Then even an overwrite takes memory.
+    public void setLogFull(boolean isFull) {
+        isLogFull = isFull;
+    }
+
+    public boolean isLogFull() {
+        return isLogFull;
     }
 
     /// The limit of the data's weight that is in force.

@@ -1,9 +1,9 @@
 package io.minidote.http;
 
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.users.Users;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.node.Node;
 import io.minidote.replica.ReplicaAccess;
 import java.time.Instant;
@@ -37,7 +37,7 @@ public interface HttpBackend {
 
     /// See [MemoryBudget#roomForRequest].
     default long roomForRequest(long needed, long taken) {
-        return FreeHeap.budget().roomForRequest(needed, taken);
+        return ProcessMemory.BUDGET.roomForRequest(needed, taken);
     }
 
     /// A node without a Redis door, as in a program that embeds it.

@@ -153,13 +153,14 @@ public abstract sealed class NotDone extends RuntimeException {
         }
     }
 
-    /// It would let the data grow beyond `memory.max`. Reads go on, and so does what removes data.
+    /// It would let the data grow beyond `memory.max`, or the heap is nearly full. Reads and
+    /// removals continue.
     public static final class OutOfMemory extends NotDone {
         private static final long serialVersionUID = 1;
 
         OutOfMemory(long used, long max) {
             super(
-                    "the data takes %d bytes, and would grow beyond memory.max (%d): remove some, or raise it"
+                    "the data takes %d bytes, and would grow beyond memory.max (%d): remove some, or raise it; a nearly full heap (-Xmx) lowers this limit"
                             .formatted(used, max));
         }
     }

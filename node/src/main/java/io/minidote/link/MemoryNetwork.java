@@ -94,7 +94,7 @@ public final class MemoryNetwork {
             if (wire == null && wires.size() < options.maxPeers()) {
                 wire = new Wire(this, other.self);
                 wires.put(other.self, wire);
-                Thread.ofVirtual().name(wire.toString()).start(wire);
+                Thread.ofVirtual().name(wire.toString()).start(HeapShortage.outlasting(wire));
             }
             if (wire != null && !other.address().equals(learnt.put(other.self, other.address()))) {
                 var mine = receiver;
@@ -127,7 +127,10 @@ public final class MemoryNetwork {
                 receiver = mine;
                 running.put(self, this);
                 wires.values()
-                        .forEach(wire -> Thread.ofVirtual().name(wire.toString()).start(wire));
+                        .forEach(wire ->
+                                Thread.ofVirtual()
+                                        .name(wire.toString())
+                                        .start(HeapShortage.outlasting(wire)));
                 introduce(this);
                 MemoryNetwork.this.notifyAll();
             }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// Data stops growing before the heap is full, because an equal node needs room to load a copy.
 ///
 /// The writer reports its tables, and a server reports the process. Without a server's reports no
-/// update waits. Times are those of [System#nanoTime].
+/// update waits, and a [GuestGuard] limits the node instead. Times are those of [System#nanoTime].
 public final class MemoryGuard {
 
     /// Updates are refused when a pause has lasted this long.
@@ -42,7 +42,7 @@ public final class MemoryGuard {
     public static final long LARGE = 2 * MIB;
 
     /// A large update is copied for the log, for the peers, and for a snapshot.
-    private static final int COPIES = 3;
+    static final int COPIES = 3;
 
     /// The room for these copies stays free for this time.
     private static final long LARGE_NANOS = Duration.ofSeconds(10).toNanos();
@@ -55,6 +55,7 @@ public final class MemoryGuard {
     private final long oldRoom;
     private final LongConsumer limitData;
     private final BooleanSupplier evicts;
+    private volatile @Nullable GuestGuard guest;
 
     private volatile @Nullable MemoryUse use;
     private final AtomicReference<@Nullable Snapshot> snapshot = new AtomicReference<>();
@@ -102,6 +103,16 @@ public final class MemoryGuard {
         this.plan = plan;
         this.oldRoom = oldRoom;
         this.limitData = limitData;
+    }
+
+    /// Sets the guard of a node that is embedded in a program.
+    public void shareHeap(GuestGuard guard) {
+        guest = guard;
+    }
+
+    /// Empty in a server.
+    public Optional<GuestGuard> guest() {
+        return Optional.ofNullable(guest);
     }
 
     /// The state of the writer.
@@ -153,6 +164,10 @@ public final class MemoryGuard {
 
     public synchronized void reportData(Data reported, long now) {
         data = reported;
+        var embedded = guest;
+        if (embedded != null) {
+            embedded.reportData(reported.weight());
+        }
         decide(now);
     }
 
@@ -167,6 +182,10 @@ public final class MemoryGuard {
     ///
     /// @return false if it does not fit, and no pause would change that
     public synchronized boolean announce(long bytes, long now) {
+        var embedded = guest;
+        if (embedded != null && use == null) {
+            return embedded.hasRoom(COPIES * bytes);
+        }
         if (bytes >= largest) {
             largest = bytes;
             largestAt = now;
@@ -297,13 +316,24 @@ public final class MemoryGuard {
 
     /// Whether the updates of peers are dropped. Their origins send them again.
     public boolean holdsBackPeers() {
-        return isPaused || isExhausted;
+        var embedded = guest;
+        return isPaused || isExhausted || embedded != null && embedded.holdsBackPeers();
+    }
+
+    /// Whether the heap has room for a client's update behind `queued` bytes of others.
+    public boolean admitsClient(long queued) {
+        var embedded = guest;
+        return embedded == null || embedded.admitsClient(queued);
     }
 
     /// Whether the heap has room for more updates of peers behind `queued` bytes of them. Queued
     /// updates are applied even during a pause, and a long value can take twice its size in the
     /// heap.
     public boolean hasRoomBehind(long queued) {
+        var embedded = guest;
+        if (embedded != null && !embedded.admitsPeer(queued)) {
+            return false;
+        }
         var measured = use;
         return queued < LARGE
                 || measured == null
@@ -318,7 +348,8 @@ public final class MemoryGuard {
 
     /// Whether tables and buffers should return memory, before updates have to wait for it.
     public boolean needsRoom() {
-        return needsRoom;
+        var embedded = guest;
+        return needsRoom || embedded != null && embedded.needsRoom();
     }
 
     /// Whether the garbage between live objects must be freed, too.

@@ -2,8 +2,11 @@ package io.minidote.memory;
 
 import io.minidote.budget.Claim;
 import io.minidote.budget.MemoryBudget;
+import io.minidote.eviction.Eviction;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /// The budget of this JVM, which all its nodes share.
 public final class ProcessMemory {
@@ -17,7 +20,40 @@ public final class ProcessMemory {
     /// Freed tables leave the resident memory only after a moment.
     private static final Duration TRIM = Duration.ofMillis(1_200);
 
+    private static boolean isServer;
+    private static @Nullable SharedHeap shared;
+
+    /// The heap that a node needs to stop after an [OutOfMemoryError]. It fills whole regions.
+    @SuppressWarnings("UnusedVariable") // it only takes room
+    private static volatile byte @Nullable [] lastRoom;
+
     private ProcessMemory() {}
+
+    /// Declares that the heap belongs to a server, which measures and collects it.
+    public static synchronized void own() {
+        isServer = true;
+        BUDGET.tryWith(null);
+    }
+
+    /// The guard for a node that opens; empty in a server.
+    public static synchronized Optional<GuestGuard> guest(Eviction eviction) {
+        if (isServer) {
+            return Optional.empty();
+        }
+        if (shared == null) {
+            shared = new SharedHeap(new JvmHeap(), System::nanoTime);
+            BUDGET.tryWith(shared::hasRoom);
+        }
+        if (lastRoom == null) {
+            lastRoom = new byte[Math.clamp(BUDGET.size() / 1024, 1_000_000, 16 << 20)];
+        }
+        return Optional.of(new GuestGuard(shared, eviction));
+    }
+
+    /// Frees some heap for a node that stops after an [OutOfMemoryError].
+    public static void releaseLastRoom() {
+        lastRoom = null;
+    }
 
     /// Whether the next step of a merge fits while clients are served.
     public static boolean fitsBeside(long bytes) {

@@ -13,6 +13,7 @@ import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.memory.MemoryPlan;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.CopyRule;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.FailoverSettings;
@@ -463,11 +464,14 @@ public final class Configuration {
 
     private MemoryGuard memoryGuard(Eviction eviction) {
         var plan = memoryPlan();
-        return new MemoryGuard(
-                plan,
-                Math.max(plan.oldVersions(memory().max()), memory().old()),
-                eviction::setRoom,
-                eviction::isOn);
+        var guard =
+                new MemoryGuard(
+                        plan,
+                        Math.max(plan.oldVersions(memory().max()), memory().old()),
+                        eviction::setRoom,
+                        eviction::isOn);
+        ProcessMemory.guest(eviction).ifPresent(guard::shareHeap);
+        return guard;
     }
 
     public MemoryLimit memory() {

@@ -3,6 +3,7 @@ package io.minidote.node;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.link.HeapShortage;
 import io.minidote.link.LinkStatus;
 import io.minidote.node.report.ComparisonReport;
 import io.minidote.node.report.Unready;
@@ -68,6 +69,9 @@ public final class Readiness {
 
     private volatile boolean lacksDiskForState;
     private volatile String redisAddress = "";
+
+    /// Only the thread that watches uses it.
+    private boolean wasReady = true;
 
     Readiness(NodeRuntime node, DiskWatch disk, FailoverGate failover, IndexRebuilds indexes) {
         this.node = node;
@@ -217,10 +221,12 @@ public final class Readiness {
 
     /// Asks the members while this node is in trouble, and logs changes. Runs until an interrupt.
     void watch() {
+        HeapShortage.outlasting(this::checkRegularly).run();
+    }
 
-        var wasReady = true;
+    private void checkRegularly() {
         try {
-            while (true) {
+            while (!loop.ended().isDone()) {
                 Thread.sleep(CHECK_EVERY);
                 count(fullDisk, loop.writer().diskFull());
                 count(fullMemory, lacksMemory());

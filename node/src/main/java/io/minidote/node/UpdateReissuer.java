@@ -100,12 +100,24 @@ final class UpdateReissuer implements Runnable {
     public void run() {
         try {
             while (true) {
-                reissueArchived(waiting.take());
+                reissueDespiteFullHeap(waiting.take());
             }
         } catch (InterruptedException | InterruptedIOException _) {
             // The node stops. The next start continues.
         } catch (IOException | UncheckedIOException failed) {
             LOG.error("archived updates can't be repeated: {}", failed.getMessage(), failed);
+        }
+    }
+
+    /// Each attempt continues as the next start would.
+    private void reissueDespiteFullHeap(ReplicaId of) throws IOException, InterruptedException {
+        while (true) {
+            try {
+                reissueArchived(of);
+                return;
+            } catch (OutOfMemoryError _) {
+                Thread.sleep(1_000);
+            }
         }
     }
 

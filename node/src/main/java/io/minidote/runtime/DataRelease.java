@@ -33,6 +33,9 @@ final class DataRelease {
     void run(String progress) {
         LockSupport.parkNanos(LAST_READS.toNanos());
         node.gateway.dropData(progress);
+        if (!ProcessMemory.BUDGET.collects()) {
+            return; // the next allocations free the data
+        }
         var until = node.clock.now().plus(READERS);
         ProcessMemory.BUDGET.collect();
         while (!data.refersTo(null) && node.clock.now().isBefore(until)) {

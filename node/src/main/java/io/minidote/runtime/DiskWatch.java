@@ -99,6 +99,11 @@ public final class DiskWatch {
         }
 
         @Override
+        public boolean isInHeap() {
+            return disk.isInHeap();
+        }
+
+        @Override
         public String path(String name) {
             return disk.path(name);
         }

@@ -72,6 +72,11 @@ final class MemoryDisk implements Disk {
     public void sync() {}
 
     @Override
+    public boolean isInHeap() {
+        return true;
+    }
+
+    @Override
     public String path(String file) {
         return "memory:" + name + "/" + file;
     }

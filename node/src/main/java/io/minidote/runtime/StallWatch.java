@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import io.minidote.link.HeapShortage;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ final class StallWatch {
                     Thread.ofPlatform()
                             .daemon()
                             .name(RuntimeOptions.thread(node, "stalls"))
-                            .start(this::run);
+                            .start(HeapShortage.outlasting(this::run));
         }
     }
 

@@ -2,6 +2,7 @@ package io.minidote.runtime;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Topic;
+import io.minidote.link.HeapShortage;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -92,7 +93,7 @@ public final class Subscribers implements AutoCloseable {
         tellChanges();
         var _ =
                 later.scheduleWithFixedDelay(
-                        this::tellVersion,
+                        HeapShortage.outlasting(this::tellVersion),
                         AGAIN.toMillis(),
                         AGAIN.toMillis(),
                         TimeUnit.MILLISECONDS);
@@ -108,7 +109,11 @@ public final class Subscribers implements AutoCloseable {
     public synchronized void subscribed(Topic topic, int clients) {
         if (own.set(topic, clients) != 0) {
             if (hasBegun && changed.isEmpty() && !later.isShutdown()) {
-                var _ = later.schedule(this::tellChanges, SOON.toMillis(), TimeUnit.MILLISECONDS);
+                var _ =
+                        later.schedule(
+                                HeapShortage.outlasting(this::tellChanges),
+                                SOON.toMillis(),
+                                TimeUnit.MILLISECONDS);
             }
             changed.add(topic);
         }

@@ -38,6 +38,11 @@ public interface Disk {
         return true;
     }
 
+    /// Whether the files lie in the heap. Then only written bytes take room.
+    default boolean isInHeap() {
+        return false;
+    }
+
     /// The path of a file for messages.
     String path(String name);
 }

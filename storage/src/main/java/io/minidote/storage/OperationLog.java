@@ -315,6 +315,21 @@ public final class OperationLog implements Closeable {
         return next;
     }
 
+    /// Ends the last segment early, so that its frames can be pruned. Called by the thread that
+    /// appends.
+    public void endSegment() throws IOException {
+        synchronized (writing) {
+            checkUsable();
+            if (appended > segments.last().header.firstIndex() && prepareSpare()) {
+                try {
+                    rollOver();
+                } catch (IOException failed) {
+                    throw failing(failed);
+                }
+            }
+        }
+    }
+
     /// Begins the next segment, after all of this one is on disk.
     private void rollOver() throws IOException {
         syncLast();

@@ -66,9 +66,11 @@ final class Segments {
         while (first > 0 && segments.get(first).header.firstIndex() > index) {
             first--;
         }
-        return segments.subList(first, segments.size()).stream()
-                .mapToLong(segment -> segment.header.size())
-                .sum();
+        return segments.subList(first, segments.size()).stream().mapToLong(this::bytes).sum();
+    }
+
+    private long bytes(Segment segment) {
+        return disk.isInHeap() ? segment.readable : segment.header.size();
     }
 
     /// All segments but the last, as [Retention] sees them.
@@ -79,10 +81,7 @@ final class Segments {
             var next = segments.get(i + 1).header;
             stretches.add(
                     new Retention.Stretch(
-                            next.firstIndex(),
-                            next.clock(),
-                            next.begun(),
-                            segments.get(i).header.size()));
+                            next.firstIndex(), next.clock(), next.begun(), bytes(segments.get(i))));
         }
         return stretches;
     }

@@ -57,6 +57,7 @@ final class MemoryWatch {
     }
 
     static MemoryWatch start(MemoryPlan plan) {
+        ProcessMemory.own();
         var watch = new MemoryWatch(plan);
         watch.budget.limitTo(plan.largestHeap());
         FreeHeap.use(watch.budget);

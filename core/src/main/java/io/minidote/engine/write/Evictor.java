@@ -134,6 +134,9 @@ public final class Evictor {
 
     /// Whether there is memory for a request, if need be by an eviction after it.
     public boolean admits(TransactionBuilder request, long growth) {
+        if (eviction.isLogFull() && !isEvicting) {
+            return request.effects().stream().allMatch(Evictor::drains);
+        }
         var after = weight() + growth;
         return growth <= 0
                 || after <= limit()

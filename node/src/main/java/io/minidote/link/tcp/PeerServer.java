@@ -1,5 +1,6 @@
 package io.minidote.link.tcp;
 
+import io.minidote.link.HeapShortage;
 import io.minidote.link.Link;
 import io.minidote.link.tls.Tls;
 import io.minidote.link.tls.TlsSockets;
@@ -55,7 +56,7 @@ final class PeerServer extends TcpServer {
         super(
                 // Virtual threads would hear of what has come from one or two others, each of which
                 // has to wake first.
-                new DefaultThreadFactory("link-" + at.name(), true).useVirtualThreads(false),
+                new Threads("link-" + at.name()).useVirtualThreads(false),
                 self.tls().map(tls -> sockets(tls, open)).orElseGet(DefaultSocketFactory::new),
                 InetAddress.getByName(at.host()),
                 at.port(),
@@ -75,6 +76,18 @@ final class PeerServer extends TcpServer {
         setLogAcceptError(false);
         // What is worth saying about a connection is said by this class, once.
         log(new NoopLogImpl());
+    }
+
+    /// The thread that accepts connections must outlast a full heap.
+    private static final class Threads extends DefaultThreadFactory {
+        Threads(String name) {
+            super(name, true);
+        }
+
+        @Override
+        protected Thread newThread(Runnable task, String name, String address, String cluster) {
+            return super.newThread(HeapShortage.outlasting(task), name, address, cluster);
+        }
     }
 
     private static DefaultSocketFactory sockets(Tls tls, Map<Address, Inbound> inbounds) {

@@ -1,5 +1,6 @@
 package io.minidote.search.index;
 
+import io.minidote.link.HeapShortage;
 import io.minidote.runtime.ChangeJournal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,7 +60,10 @@ public final class Indexer implements AutoCloseable {
         try {
             var _ =
                     sorter.scheduleWithFixedDelay(
-                            indexes::tick, 0, TICK.toMillis(), TimeUnit.MILLISECONDS);
+                            HeapShortage.outlasting(indexes::tick),
+                            0,
+                            TICK.toMillis(),
+                            TimeUnit.MILLISECONDS);
             deleteUnusedFolders();
             while (!isClosed) {
                 if (!round()) {
@@ -71,10 +75,13 @@ public final class Indexer implements AutoCloseable {
             }
             closeFiles();
         } catch (InterruptedException | RuntimeException | VirtualMachineError failed) {
-            LOG.error("the indexer has stopped; the next search starts it again", failed);
-            closeFiles();
-            synchronized (this) {
-                thread = null;
+            try {
+                LOG.error("the indexer has stopped; the next search starts it again", failed);
+                closeFiles();
+            } finally { // the heap may still be full
+                synchronized (this) {
+                    thread = null;
+                }
             }
         } finally {
             sorter.shutdownNow();
