@@ -49,6 +49,9 @@ abstract class Departures extends NodeCommand {
                         + " members have all its data, leaves and stops. Meanwhile the command shows the"
                         + " members that it waits for.",
                 "",
+                "Nodes that get this command at the same time leave one after the other. The last member"
+                        + " stays, and its command exits with 1.",
+                "",
                 "If the time passes first, the node stays a member and accepts updates again, and the command"
                         + " exits with 1. A node that has left and is started again joins as a new replica.",
                 "",

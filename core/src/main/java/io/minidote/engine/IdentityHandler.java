@@ -46,8 +46,7 @@ final class IdentityHandler {
         if (!context.identityCheck.isRunUnannounced()
                 || !context.serves()
                 || !context.state.isUpgraded()
-                || !context.membership().remains(context.self)
-                || context.leave.isPresent()) {
+                || !context.membership().remains(context.self)) {
             return;
         }
         writer.endShared();

@@ -278,7 +278,7 @@ final class MergeHandler {
     /// Whether a state has news that this replica may accept.
     private boolean isWanted(View theirs, ReplicaId donor) {
         return !context.hasEnded
-                && context.leave.isEmpty()
+                && !context.refusesPeers()
                 && !context.delivered().covers(theirs.clock())
                 && mayTake(theirs, donor)
                 && faults.accusations.admits(theirs, donor);
@@ -329,6 +329,8 @@ final class MergeHandler {
         if (!before.contains(context.self) && context.membership().contains(context.self)) {
             removalHandler.admitted(context.membership().excused(context.self), view.clock());
         }
+        // The members could not fetch these events from the log, nor a state after the announcement.
+        context.leave.ifPresent(leave -> leave.needed = context.delivered());
         context.directDependencies.merged();
         context.watches.merged(context.delivered());
         context.keyChangeFeed.merged(context.delivered());
@@ -363,7 +365,7 @@ final class MergeHandler {
             return;
         }
         var view = current.theirs.view();
-        if (current.isWaiting() && (!isWanted(view, current.donor) || startsOverBy(view))) {
+        if (current.isWaiting() && (context.leave.isPresent() || !isWanted(view, current.donor) || startsOverBy(view))) {
             pause = null;
             turns.want(false);
             discard(view);

@@ -164,7 +164,7 @@ final class RemoteApplier {
 
     boolean hasDeliverable() {
         return (context.broadcast.hasDeliverable() || briefs.isInterrupted())
-                && context.leave.isEmpty()
+                && !context.refusesPeers()
                 && !context.isPaused;
     }
 
@@ -194,7 +194,7 @@ final class RemoteApplier {
     /// @return whether the frame was new, and is delivered or waits for others
     private boolean receive(ReplicaId from, Arrival<Transaction> arrival) {
         var frame = arrival.frame();
-        if (context.leave.isPresent() || context.isPaused || !mayTake(from, frame)) {
+        if (context.refusesPeers() || context.isPaused || !mayTake(from, frame)) {
             return false;
         }
         var bytes = frame.bytes().length();

@@ -6,12 +6,9 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.engine.context.Leave;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.membership.RemovalDecision;
-import io.minidote.replica.Action;
-import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Transaction;
@@ -23,8 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 
-/// Carries out what [RemovalDecision] decides: removes members, lets this replica leave, or starts
-/// over.
+/// Carries out what [RemovalDecision] decides: removes members, or starts over.
 ///
 /// It also records this replica's own admissions ([#admitted]). A replica that joins while another
 /// one leaves may have accepted updates of the leaving one that no member will have. Then it must
@@ -38,11 +34,10 @@ final class RemovalHandler {
     private record Admission(SortedSet<ReplicaId> excused, VectorClock donor) {}
 
     private final ReplicaContext context;
-    private final StrongHandler strong;
     private final Accusations accusations;
     private final RemovalDecision removalDecision;
     private final Writer writer;
-    private final RightsHandler rightsHandler;
+    private final LeaveHandler leaveHandler;
 
     /// The forgotten replicas from which this replica accepts nothing more.
     private final Set<ReplicaId> removed = new HashSet<>(); // never iterated
@@ -61,14 +56,12 @@ final class RemovalHandler {
     RemovalHandler(
             ReplicaContext context,
             Writer writer,
-            RightsHandler rightsHandler,
-            StrongHandler strong,
+            LeaveHandler leaveHandler,
             Accusations accusations) {
-        this.strong = strong;
         this.accusations = accusations;
         this.context = context;
         this.writer = writer;
-        this.rightsHandler = rightsHandler;
+        this.leaveHandler = leaveHandler;
         removalDecision = context.removalDecision;
     }
 
@@ -102,83 +95,6 @@ final class RemovalHandler {
                 : removalDecision.judge(request.member(), request.force(), context.membership());
     }
 
-    /// @param donors the members whose state this replica could fetch afterwards
-    void rebuild(Input.Rebuild request, Set<ReplicaId> donors) {
-        if (context.phase == Phase.COMPLETE && donors.isEmpty()) {
-            context.reply(
-                    request.id(),
-                    new Response.Refused(
-                            "a rebuild needs another member that is reachable and not contradicted"));
-        } else {
-            leave(request.id(), request.deadline(), true);
-        }
-    }
-
-    void leave(CallId id, Instant deadline, boolean rebuilds) {
-        if (context.phase != Phase.COMPLETE || context.hasEnded) {
-            context.reply(id, new Response.Loading(context.progress()));
-        } else if (context.leave.isPresent()) {
-            context.reply(id, new Response.Refused("this replica is leaving already"));
-        } else if (context.membership().remaining().size() == 1) {
-            context.reply(
-                    id,
-                    new Response.Refused(
-                            "%s is the last member: its data would be lost"
-                                    .formatted(context.self)));
-        } else {
-            rightsHandler.beginLeave();
-            context.leave = Optional.of(new Leave(id, deadline, context.delivered(), rebuilds));
-        }
-    }
-
-    /// Takes the next step of leaving, once the reachable members have what that requires.
-    private void continueLeaving(Leave leave) {
-        var isForgotten = context.membership().isForgotten(context.self);
-        var behind =
-                removalDecision.behind(
-                        leave.needed(), context.membership(), context.antiEntropy().peers());
-        if (behind.isEmpty() && !isForgotten && strong.mayVote()) {
-            behind = Optional.of("the group of strong keys has not taken its vote away");
-        }
-        var late = !leave.deadline().isAfter(context.now);
-        if (isForgotten && behind.isEmpty() && leave.rebuilds()) {
-            context.outbox.emit(new Action.Reply(leave.id(), new Response.Left()));
-            startOver("an operator rebuilds " + context.self);
-            context.leave = Optional.empty();
-        } else if (isForgotten && behind.isEmpty()) {
-            context.hasEnded = true;
-            context.progress("left the cluster");
-            context.reply(leave.id(), new Response.Left());
-            context.leave = Optional.empty();
-        } else if (late) {
-            var stays =
-                    isForgotten ? "this replica comes back as a new one: " : "this replica stays: ";
-            context.reply(
-                    leave.id(), new Response.Refused(stays + behind.orElse("its time is over")));
-            context.leave = Optional.empty();
-        } else if (behind.isEmpty() && issuesNextStep()) {
-            context.leave =
-                    Optional.of(
-                            new Leave(
-                                    leave.id(),
-                                    leave.deadline(),
-                                    context.delivered(),
-                                    leave.rebuilds()));
-        }
-    }
-
-    /// Hands over rights, and at last forgets this replica. Rights without room are left to the
-    /// heir.
-    ///
-    /// @return whether the members must receive the result before the next step
-    private boolean issuesNextStep() {
-        return switch (rightsHandler.leave()) {
-            case MORE -> false;
-            case HANDED -> true;
-            case DONE, REFUSED -> writer.issue(new Transaction.Forgotten(context.self)).isEmpty();
-        };
-    }
-
     /// The join of this replica has been delivered.
     ///
     /// @param excused the leaving members of which it need not report how much it has
@@ -199,16 +115,16 @@ final class RemovalHandler {
         if (context.hasEnded) {
             return;
         }
-        context.leave.ifPresent(this::continueLeaving);
+        leaveHandler.step();
         for (var admission : admissions) {
             RemovalDecision.tookTooMuch(admission.excused(), admission.donor(), context.delivered())
-                    .ifPresent(this::startOver);
+                    .ifPresent(context::startOver);
         }
         admissions.clear();
         if (context.leave.isEmpty()) {
             removalDecision
                     .whyStartOver(context.membership(), context.delivered())
-                    .ifPresent(this::startOver);
+                    .ifPresent(context::startOver);
         }
         findUnknown();
         while (!context.hasEnded && context.leave.isEmpty()) {
@@ -266,10 +182,6 @@ final class RemovalHandler {
         }
     }
 
-    private void startOver(String why) {
-        context.end("starting over as a new replica: " + why, new Action.StartOver(why));
-    }
-
     /// A peer reports that the cluster has forgotten this replica.
     void forgottenBy(Envelope envelope, SortedSet<ReplicaId> remaining) {
         var membership = context.membership();
@@ -292,21 +204,24 @@ final class RemovalHandler {
                 || isOutnumberedBy(remaining.size())
                 || RemovalDecision.givesWay(mine, remaining)) {
             if (accusations.isUpheld(envelope.from(), FORGOTTEN)) {
-                startOver("%s says that the cluster goes on without it".formatted(envelope.from()));
+                context.startOver("%s says that the cluster goes on without it".formatted(envelope.from()));
             }
         } else if (RemovalDecision.givesWay(remaining, mine)) {
             tellForgotten(envelope.from());
         }
     }
 
-    /// A forgotten replica sends a greeting. It is told that it is forgotten.
+    /// A forgotten replica sends a greeting. It is told that it is forgotten. If it has announced
+    /// its own leave, it is no member of another side.
     void hello(ReplicaId forgotten, Phase phase) {
         tellForgotten(forgotten);
-        context.joinDecision.helloOfForgotten(forgotten, phase, context.steadyTime);
-        if (phase == Phase.COMPLETE
+        var isElsewhere =
+                phase == Phase.COMPLETE && !context.membership().ended().contains(forgotten);
+        context.joinDecision.helloOfForgotten(forgotten, isElsewhere, context.steadyTime);
+        if (isElsewhere
                 && !context.hasEnded
                 && isOutnumberedBy(context.joinDecision.elsewhere())) {
-            startOver(
+            context.startOver(
                     "%s is complete, and its side has at least as many members as this one may still have"
                             .formatted(forgotten));
         }

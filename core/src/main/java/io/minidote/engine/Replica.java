@@ -62,6 +62,7 @@ public final class Replica {
     private final ClientRequests clientRequests;
     private final RightsHandler rightsHandler;
     private final ComparisonHandler comparisonHandler;
+    private final LeaveHandler leaveHandler;
     private final RemovalHandler removalHandler;
     private final ReissueHandler reissueHandler;
     private final FaultHandler faultHandler;
@@ -104,9 +105,9 @@ public final class Replica {
         clientRequests = new ClientRequests(context, writer, strongHandler, failover);
         rightsHandler = new RightsHandler(context, writer);
         comparisonHandler = new ComparisonHandler(context, this::status);
+        leaveHandler = new LeaveHandler(context, writer, rightsHandler, strongHandler);
         removalHandler =
-                new RemovalHandler(
-                        context, writer, rightsHandler, strongHandler, faultHandler.accusations);
+                new RemovalHandler(context, writer, leaveHandler, faultHandler.accusations);
         reissueHandler = new ReissueHandler(context, writer, writer.evictor);
         peerReports = new PeerReports(context, writer, clientRequests, removalHandler);
         promptReports = new PromptReports(context, peerReports);
@@ -422,9 +423,9 @@ public final class Replica {
             case Input.Capture() -> captureWanted = true;
             case Input.FoundCluster() -> context.joinDecision.declareAlone();
             case Input.Forget forget -> removalHandler.forget(forget);
-            case Input.Leave(var id, var deadline) -> removalHandler.leave(id, deadline, false);
+            case Input.Leave(var id, var deadline) -> leaveHandler.leave(id, deadline, false);
             case Input.Rebuild request ->
-                    removalHandler.rebuild(request, comparisonHandler.donors());
+                    leaveHandler.rebuild(request, comparisonHandler.donors());
             case Input.Verify(var id) -> comparisonHandler.verify(id);
             case Input.Compare(var settings) -> comparisonHandler.configure(settings);
             case Input.Hashed(var result) -> comparisonHandler.hashed(result);

@@ -383,7 +383,7 @@ final class StrongHandler implements Writer.StrongPath {
     }
 
     private void configure(@Nullable Participant it) {
-        if (it != null && context.leave.isPresent()) {
+        if (it != null && context.leave.filter(leave -> leave.hasTurn).isPresent()) {
             it.announceLeave();
         }
         var next =

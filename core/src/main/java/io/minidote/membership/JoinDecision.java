@@ -158,8 +158,7 @@ public final class JoinDecision {
 
     /// Records the greeting of a forgotten replica. This replica does not wait for an incomplete
     /// one.
-    public void helloOfForgotten(ReplicaId forgotten, Phase phase, Instant now) {
-        var isComplete = phase == Phase.COMPLETE;
+    public void helloOfForgotten(ReplicaId forgotten, boolean isComplete, Instant now) {
         (isComplete ? incomplete : elsewhere).remove(forgotten.name());
         (isComplete ? elsewhere : incomplete).put(forgotten.name(), now);
     }
@@ -294,7 +293,7 @@ public final class JoinDecision {
     private String waitingForPeer() {
         if (startedOver) {
             return "waiting for a member of the cluster that goes on without its earlier replica:"
-                    + " tell one node --found if there is none";
+                    + " if there is none, start one node with --new-replica --found on its data in aside/";
         }
         if (heard.isEmpty()) {
             return "waiting for a node at " + seeds.where();

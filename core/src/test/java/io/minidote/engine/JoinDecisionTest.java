@@ -247,7 +247,7 @@ class JoinDecisionTest {
         assertThat(cluster.machine("a").notes)
                 .contains(
                         "waiting for a member of the cluster that goes on without its earlier"
-                                + " replica: tell one node --found if there is none");
+                                + " replica: if there is none, start one node with --new-replica --found on its data in aside/");
 
         cluster.machine("b").step(new Input.FoundCluster());
         cluster.settle();

@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.replica.Input;
@@ -51,17 +52,18 @@ class LeavingTest extends RemovalScenario {
         var b = cluster.machine("b");
         b.update(increment(5));
         cluster.settle();
-        b.holdDisk = true;
         b.step(new Input.Leave(new Asked("leave"), cluster.now.plusSeconds(2)));
+        runUntil(cluster, () -> membership(b).isForgotten(b.id));
         cluster.isolate("b");
-        b.holdDisk = false;
-        b.persist();
-        assertThat(membership(b).isForgotten(b.id)).isTrue();
         assertThat(b.replies).doesNotContainKey(new Asked("leave"));
         cluster.settle();
         assertThat(refusal(b.answer("leave")))
                 .isEqualTo("this replica comes back as a new one: not everything is yet with a#1");
-        assertThat(b.startOver).isTrue();
+        assertThat(b.renew).isTrue();
+        b.restartAs(new ReplicaId("b", 9));
+        cluster.heal("b");
+        assertGoesOnWithout(cluster, new ReplicaId("b", 2));
+        assertThat(b.value(COUNTER)).isEqualTo(5L);
     }
 
     /// No member may ever get the last event, and all would then refuse a clock that has it.
@@ -69,12 +71,13 @@ class LeavingTest extends RemovalScenario {
     void aReplicaThatHasAnnouncedItsLeaveGivesOutNoClock() {
         var cluster = Cluster.running("a", "b");
         var b = cluster.machine("b");
+        var deadline = cluster.now.plusSeconds(2);
+        b.step(new Input.Leave(new Asked("leave"), deadline));
         b.holdDisk = true;
         var written = ((Response.Updated) cluster.machine("a").update(increment(1))).clock();
-        cluster.settle();
-        var deadline = cluster.now.plusSeconds(2);
         b.step(new Input.Await(new Asked("before"), written, deadline));
-        b.step(new Input.Leave(new Asked("leave"), deadline));
+        runUntil(cluster, () -> b.replica.status().membership().isForgotten(b.id));
+        assertThat(b.replica.status().delivered().covers(written)).isTrue();
         cluster.isolate("b");
         b.holdDisk = false;
         b.persist();

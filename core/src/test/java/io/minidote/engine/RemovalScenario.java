@@ -23,6 +23,7 @@ import io.minidote.replica.Status;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// A cluster from which members are removed, and helpers that several tests of that share.
 abstract class RemovalScenario {
@@ -63,6 +64,18 @@ abstract class RemovalScenario {
     static String refusal(Response response) {
         assertThat(response).isInstanceOf(Response.Refused.class);
         return ((Response.Refused) response).why();
+    }
+
+    /// Delivers one message at a time.
+    static void runUntil(Cluster cluster, BooleanSupplier condition) {
+        for (var i = 1; i < 10_000 && !condition.getAsBoolean(); i++) {
+            if (i % 50 == 0) {
+                cluster.tickAll(50);
+            } else {
+                cluster.deliver(1);
+            }
+        }
+        assertThat(condition.getAsBoolean()).isTrue();
     }
 
     /// An operator at `by` has a majority forget these members.

@@ -268,8 +268,11 @@ class RightsHandlerTest {
         var a = cluster.machine("a");
         add(a, 10);
         cluster.settle();
+        var c = cluster.machine("c");
+        c.step(new Input.Leave(new Cluster.Asked("leave"), cluster.now.plusSeconds(60)));
+        RemovalScenario.runUntil(cluster, () -> c.view.membership().isForgotten(C));
         cluster.isolate("a");
-        cluster.machine("c").ask(id -> new Input.Leave(id, cluster.now.plusSeconds(60)));
+        cluster.deliverAll();
         a.update(new Change<>(TICKETS, new Operation.Transfer(4, "c")));
         cluster.deliverAll();
         cluster.heal("a", "b");

@@ -265,6 +265,19 @@ public final class ReplicaContext {
         return leave.isPresent() && membership().isForgotten(self);
     }
 
+    /// Whether this replica takes a ticket to leave. Earlier releases don't.
+    public boolean leavesInTurn() {
+        return settings.release().level() >= 5;
+    }
+
+    /// Whether a leave keeps this replica from accepting the updates of peers. After its
+    /// announcement, no member would get them from it.
+    public boolean refusesPeers() {
+        return leave.isPresent()
+                ? hasAnnouncedLeave() || !leavesInTurn()
+                : hasEnded && membership().ended().contains(self);
+    }
+
     /// Whether a clock has transactions of an earlier group that no member has, and that are
     /// concurrent with stable ones.
     public boolean isCutOff(VectorClock clock) {
@@ -440,6 +453,11 @@ public final class ReplicaContext {
             progress = words;
             outbox.emit(action);
         }
+    }
+
+    /// Ends this replica. The node archives its data, and joins as a new one.
+    public void startOver(String why) {
+        end("starting over as a new replica: " + why, new Action.StartOver(why));
     }
 
     /// Ends this replica for a merge in place.
