@@ -206,7 +206,8 @@ final class LeaveHandler {
         var patience = Durations.times(context.settings.limits().helloEvery(), ALL_CONFIRM_WITHIN);
         return context.leavesInTurn()
                 && announced
-                        .filter(at -> isLate(leave) || context.steadyTime.isAfter(at.plus(patience)))
+                        .filter(at ->
+                                isLate(leave) || context.steadyTime.isAfter(at.plus(patience)))
                         .isPresent()
                 && context.removalDecision.heard(context.membership()).stream()
                         .anyMatch(member ->

@@ -329,7 +329,8 @@ final class MergeHandler {
         if (!before.contains(context.self) && context.membership().contains(context.self)) {
             removalHandler.admitted(context.membership().excused(context.self), view.clock());
         }
-        // The members could not fetch these events from the log, nor a state after the announcement.
+        // The members could not fetch these events from the log, nor a state after the
+        // announcement.
         context.leave.ifPresent(leave -> leave.needed = context.delivered());
         context.directDependencies.merged();
         context.watches.merged(context.delivered());
@@ -365,7 +366,10 @@ final class MergeHandler {
             return;
         }
         var view = current.theirs.view();
-        if (current.isWaiting() && (context.leave.isPresent() || !isWanted(view, current.donor) || startsOverBy(view))) {
+        if (current.isWaiting()
+                && (context.leave.isPresent()
+                        || !isWanted(view, current.donor)
+                        || startsOverBy(view))) {
             pause = null;
             turns.want(false);
             discard(view);

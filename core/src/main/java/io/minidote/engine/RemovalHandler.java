@@ -204,7 +204,8 @@ final class RemovalHandler {
                 || isOutnumberedBy(remaining.size())
                 || RemovalDecision.givesWay(mine, remaining)) {
             if (accusations.isUpheld(envelope.from(), FORGOTTEN)) {
-                context.startOver("%s says that the cluster goes on without it".formatted(envelope.from()));
+                context.startOver(
+                        "%s says that the cluster goes on without it".formatted(envelope.from()));
             }
         } else if (RemovalDecision.givesWay(remaining, mine)) {
             tellForgotten(envelope.from());
@@ -218,9 +219,7 @@ final class RemovalHandler {
         var isElsewhere =
                 phase == Phase.COMPLETE && !context.membership().ended().contains(forgotten);
         context.joinDecision.helloOfForgotten(forgotten, isElsewhere, context.steadyTime);
-        if (isElsewhere
-                && !context.hasEnded
-                && isOutnumberedBy(context.joinDecision.elsewhere())) {
+        if (isElsewhere && !context.hasEnded && isOutnumberedBy(context.joinDecision.elsewhere())) {
             context.startOver(
                     "%s is complete, and its side has at least as many members as this one may still have"
                             .formatted(forgotten));

@@ -424,8 +424,7 @@ public final class Replica {
             case Input.FoundCluster() -> context.joinDecision.declareAlone();
             case Input.Forget forget -> removalHandler.forget(forget);
             case Input.Leave(var id, var deadline) -> leaveHandler.leave(id, deadline, false);
-            case Input.Rebuild request ->
-                    leaveHandler.rebuild(request, comparisonHandler.donors());
+            case Input.Rebuild request -> leaveHandler.rebuild(request, comparisonHandler.donors());
             case Input.Verify(var id) -> comparisonHandler.verify(id);
             case Input.Compare(var settings) -> comparisonHandler.configure(settings);
             case Input.Hashed(var result) -> comparisonHandler.hashed(result);

@@ -111,7 +111,9 @@ class LeavingTogetherTest extends RemovalScenario {
         start("ab");
         var before = at("a").view.clock();
         leave("b");
-        runUntil(cluster, () -> isAnnounced ? hasAnnounced("b") : !at("a").view.clock().equals(before));
+        runUntil(
+                cluster,
+                () -> isAnnounced ? hasAnnounced("b") : !at("a").view.clock().equals(before));
         leave("a");
         cluster.settle();
         assertThat(staying()).containsExactly(at("a"));
@@ -171,7 +173,10 @@ class LeavingTogetherTest extends RemovalScenario {
         start("abc");
         cluster.cutOff("c");
         var id = new Asked("remove");
-        at("b").step(isExpelled ? new Input.Expel(id, "c", false) : new Input.Forget(id, "c", false));
+        at("b").step(
+                        isExpelled
+                                ? new Input.Expel(id, "c", false)
+                                : new Input.Forget(id, "c", false));
         leave("ab");
         cluster.settle();
         assertThat(at("a").answer("leave")).isEqualTo(LEFT);

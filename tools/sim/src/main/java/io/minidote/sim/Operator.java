@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.membership.Release;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
@@ -18,6 +19,17 @@ import java.util.stream.Collectors;
 /// Adds nodes to the cluster and removes them, forgets those that will not return, and reports them
 /// as gone to nodes that wait for them.
 final class Operator {
+
+    /// The ways in which a member leaves.
+    enum Departure {
+        /// The cluster can spare the node, which may be removed afterwards.
+        ALONE,
+        /// The node starts again afterwards.
+        AND_RETURN,
+        REBUILD,
+        /// The node is removed from a quiet cluster.
+        FOR_GOOD
+    }
 
     /// The sender of an operator's requests.
     static final String NAME = "operator";
@@ -37,6 +49,9 @@ final class Operator {
     /// For each member that has a successor and that others still wait for, the number of
     /// consecutive checks that found this.
     private final Map<ReplicaId, Integer> replacedFor = new TreeMap<>();
+
+    /// The replicas that have left together with others. Their nodes will archive their disks.
+    private final Set<ReplicaId> departed = new TreeSet<>();
 
     /// Number of disks that are about to be restored.
     private int restoring;
@@ -109,7 +124,7 @@ final class Operator {
     /// no node has data, and one that has started over waits for members that no longer exist, that
     /// one is told to found a cluster.
     private void seeToTheStuck() {
-        if (nodes.stream().noneMatch(SimulatedNode::hasServed)) {
+        if (nodes.stream().allMatch(node -> !node.hasServed() || isJoining(node))) {
             nodes.stream()
                     .filter(node -> node.published().membership().cluster() != 0)
                     .max(Comparator.comparing(node -> node.published().clock().total()))
@@ -119,6 +134,12 @@ final class Operator {
         if (restoring == 0 && nodes.stream().allMatch(Operator::isUpAndEmpty)) {
             nodes.stream().filter(SimulatedNode::startedOver).findFirst().ifPresent(this::found);
         }
+    }
+
+    /// Whether a node has data, and its replica is not admitted.
+    private static boolean isJoining(SimulatedNode node) {
+        var membership = node.published().membership();
+        return membership.cluster() != 0 && !membership.contains(node.self());
     }
 
     private void found(SimulatedNode node) {
@@ -184,24 +205,34 @@ final class Operator {
 
     /// Asks a node to leave. Afterwards it is removed, or starts again after a while.
     void leave(SimulatedNode node) {
-        if (!mayRemove(node)) {
-            return;
+        if (mayRemove(node)) {
+            depart(node, Departure.ALONE, Duration.ofMillis(chance.between(100, 3_000)));
         }
+    }
+
+    /// Asks a node to leave, even if it may be the last member.
+    void depart(SimulatedNode node, Departure how, Duration timeout) {
+        var replica = node.self();
         leaving++;
+        run.tell(
+                new Event.AskedToLeave(
+                        replica, node.release() != Release.ANNOUNCED, how == Departure.FOR_GOOD));
         node.ask(
                 NAME,
                 Event.Kind.LEAVE,
                 VectorClock.EMPTY,
-                Duration.ofMillis(chance.between(100, 3_000)),
+                timeout,
                 List.of(),
                 List.of(),
-                (id, deadline) -> new Input.Leave(id, deadline),
+                how == Departure.REBUILD ? Input.Rebuild::new : Input.Leave::new,
                 new Asker() {
                     @Override
                     public void answered(Response response) {
                         leaving--;
                         if (response instanceof Response.Left) {
-                            left(node);
+                            run.tally.add(Count.LEFT);
+                            run.tell(new Event.Left(replica, nodes.elsewhere(node)));
+                            left(node, how);
                         } else {
                             run.tally.add(Count.STAYED);
                         }
@@ -214,13 +245,18 @@ final class Operator {
                 });
     }
 
-    private void left(SimulatedNode node) {
-        run.tally.add(Count.LEFT);
-        run.tell(new Event.Left(node.self(), nodes.elsewhere(node)));
+    private void left(SimulatedNode node, Departure how) {
+        if (how == Departure.REBUILD) {
+            return;
+        }
         node.crash(false);
-        if (mayRemove(node) && chance.percent(70)) {
+        if (how == Departure.FOR_GOOD
+                || how == Departure.ALONE && mayRemove(node) && chance.percent(70)) {
             remove(node);
         } else {
+            if (how == Departure.AND_RETURN) {
+                departed.add(node.self());
+            }
             restart(node);
         }
     }
@@ -249,12 +285,16 @@ final class Operator {
     /// another node has once been complete. Data that only this disk has is lost, and if that were
     /// everything there would be nothing to check.
     boolean mayLose(SimulatedNode node) {
-        return leaving == 0 && nodes.without(node).stream().anyMatch(SimulatedNode::hasServed);
+        return leaving == 0 && nodes.without(node).stream().anyMatch(this::keepsData);
     }
 
     /// Whether enough other nodes have once been complete for the cluster to continue.
     boolean maySpare(SimulatedNode node) {
-        return nodes.without(node).stream().filter(SimulatedNode::hasServed).count() >= 2;
+        return nodes.without(node).stream().filter(this::keepsData).count() >= 2;
+    }
+
+    private boolean keepsData(SimulatedNode node) {
+        return node.hasServed() && !departed.contains(node.self());
     }
 
     private void restart(SimulatedNode node) {

@@ -49,6 +49,7 @@ public final class Simulation {
     private final List<QueueConsumer> takers = new ArrayList<>();
     private final List<JournalReader> followers = new ArrayList<>();
     private final Operator operator;
+    private final SimultaneousCommands simultaneousCommands;
     private final CounterClient buyer;
     private final ExpiryClient expiryClient;
     private final CacheClient cacheClient;
@@ -71,6 +72,7 @@ public final class Simulation {
         }
         nodes = new Nodes(options.replicas(), run, network, chance.split(), maker);
         operator = new Operator(run, nodes, chance.split());
+        simultaneousCommands = new SimultaneousCommands(run, nodes, operator);
         var workload =
                 new Workload(
                         chance.split(),
@@ -213,6 +215,10 @@ public final class Simulation {
         stopClients();
         strongOperator.ifPresent(it -> it.stop(faultInjector.everyLinkWorks()));
         awaitQuiet();
+        if (faultInjector.everyLinkWorks() && quiet() && simultaneousCommands.scaleDown()) {
+            runFor(LAST_REPORTS_MICROS);
+            awaitQuiet();
+        }
         run.tell(new Event.Ended(outcomes(), faultInjector.everyLinkWorks()));
         if (run.setup.looksAtClocks() && faultInjector.everyLinkWorks()) {
             lookAtClocks();

@@ -23,6 +23,7 @@ public final class Checkers {
                 new P8Available(),
                 new P9Bootstrap(),
                 new P10Identity(),
+                new OneMemberStays(),
                 new P11Bounded(),
                 new P12Intact(),
                 new P14Linearizable(),

@@ -70,6 +70,11 @@ public sealed interface Event {
     /// @param of the forgotten replica, whose events from `from` to `to` it is
     record PutAside(ReplicaId at, ReplicaId of, long from, long to) implements Event {}
 
+    /// An operator asks a replica to leave, or to be rebuilt.
+    ///
+    /// @param isQuiet whether the faults have stopped, and all members have the same data
+    record AskedToLeave(ReplicaId at, boolean isEarlierRelease, boolean isQuiet) implements Event {}
+
     /// A replica has left the cluster.
     ///
     /// @param elsewhere what the other disks hold for certain, taken together

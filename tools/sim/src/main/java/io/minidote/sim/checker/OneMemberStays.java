@@ -1,0 +1,124 @@
+package io.minidote.sim.checker;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.replica.Response;
+import io.minidote.transaction.Transaction;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Of members that are asked to leave at the same time, all leave but the last member of the
+/// cluster. That one keeps its data.
+///
+/// Looked at: each replica that gives up its data after it has announced its leave, and each answer
+/// to a leave in a quiet cluster.
+///
+/// A member of an earlier release does not wait for its turn. If it announces its leave together
+/// with another member, both may have to join again. If that other member crashes then, it can't
+/// know that it was the last.
+final class OneMemberStays extends Checker {
+
+    /// The replicas that were admitted, and have not given up their data by a leave.
+    private final Set<ReplicaId> keepers = new TreeSet<>();
+
+    /// The members in the latest view of each replica. Those of a quiet cluster are all keepers.
+    private final Map<ReplicaId, Set<ReplicaId>> members = new HashMap<>();
+
+    private final Set<ReplicaId> announced = new TreeSet<>();
+    private final Set<ReplicaId> left = new TreeSet<>();
+
+    /// The replicas that have started again between their announcement and its confirmation.
+    private final Set<ReplicaId> interrupted = new TreeSet<>();
+
+    /// The replicas that were asked to leave while they ran an earlier release.
+    private final Set<ReplicaId> earlier = new TreeSet<>();
+
+    /// The replicas that nothing hinders to leave.
+    private final Set<ReplicaId> undisturbed = new TreeSet<>();
+
+    OneMemberStays() {
+        super("one member stays");
+    }
+
+    @Override
+    public void on(Event event) {
+        switch (event) {
+            case Event.AskedToLeave(var at, var isEarlierRelease, var isQuiet) -> {
+                if (isEarlierRelease) {
+                    earlier.add(at);
+                }
+                if (isQuiet) {
+                    undisturbed.add(at);
+                    keepers.retainAll(members.getOrDefault(at, keepers));
+                }
+            }
+            case Event.Appended(var at, var tagged) when tagged.first().replica().equals(at) ->
+                    issued(at, tagged.payload());
+            case Event.Published(var at, var view) -> members.put(at, view.membership().members());
+            case Event.Started(var at, _, _, _) -> {
+                if (announced.contains(at) && !left.contains(at)) {
+                    interrupted.add(at);
+                }
+            }
+            case Event.Stopped(var at) -> {
+                if (!left.contains(at)) {
+                    undisturbed.clear();
+                }
+            }
+            case Event.Answered(var at, var request, var response, var view)
+                    when request.kind() == Event.Kind.LEAVE ->
+                    answered(at, response, view.membership().remaining());
+            case Event.SetAside(var at, _) when announced.contains(at) -> givesUp(at);
+            default -> {}
+        }
+    }
+
+    private void issued(ReplicaId by, Transaction transaction) {
+        if (transaction instanceof Transaction.Founded) {
+            keepers.add(by);
+        } else if (transaction instanceof Transaction.Joined(var joiner, _)
+                && !announced.contains(joiner)) {
+            keepers.add(joiner);
+        } else if (transaction.equals(new Transaction.Forgotten(by))) {
+            announced.add(by);
+        }
+    }
+
+    private void answered(ReplicaId at, Response response, Set<ReplicaId> remaining) {
+        if (response instanceof Response.Left) {
+            left.add(at);
+            givesUp(at);
+            require(
+                    !undisturbed.contains(at)
+                            || !announced.containsAll(keepers)
+                            || isUnconfirmedEarlier(),
+                    "%s has left a quiet cluster whose other members are leaving: %s",
+                    at,
+                    keepers);
+        } else if (undisturbed.contains(at)) {
+            check(
+                    remaining.equals(Set.of(at)) || isUnconfirmedEarlier(),
+                    "%s was asked to leave a quiet cluster, and answered %s; the members are %s",
+                    at,
+                    response,
+                    remaining);
+        }
+        undisturbed.remove(at);
+    }
+
+    /// Whether a member of an earlier release and another one both wait, or have waited in vain,
+    /// for the confirmation of their announcements.
+    private boolean isUnconfirmedEarlier() {
+        return earlier.stream().anyMatch(each -> announced.contains(each) && !left.contains(each));
+    }
+
+    private void givesUp(ReplicaId at) {
+        keepers.remove(at);
+        check(
+                !keepers.isEmpty() || !interrupted.isEmpty() && isUnconfirmedEarlier(),
+                "%s gives up its data, and all other members have left: %s",
+                at,
+                announced);
+    }
+}
