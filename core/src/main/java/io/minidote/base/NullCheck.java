@@ -3,6 +3,7 @@ package io.minidote.base;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Refuses the null arguments of programs that embed Minidote. Each method throws a
@@ -26,6 +27,17 @@ public final class NullCheck {
             throw new NullPointerException(
                     name + (argument == null ? " is null" : " contains null"));
         }
+    }
+
+    /// The map itself, which has no null keys or values.
+    public static <K, V> Map<K, V> entries(@Nullable Map<K, V> argument, String name) {
+        var map = of(argument, name);
+        map.forEach((key, value) -> {
+            if (key == null || value == null) {
+                throw new NullPointerException(name + " contains null");
+            }
+        });
+        return map;
     }
 
     /// The UTF-8 bytes of a text.

@@ -2,6 +2,7 @@ package io.minidote.codec;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.base.NullCheck;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.VectorClock;
@@ -22,6 +23,7 @@ public final class ClockText {
     private ClockText() {}
 
     public static String print(VectorClock clock) {
+        NullCheck.of(clock, "clock");
         if (clock.isEmpty()) {
             return EMPTY;
         }
@@ -33,6 +35,7 @@ public final class ClockText {
     }
 
     public static Decoded<VectorClock> parse(String word) {
+        NullCheck.of(word, "word");
         if (word.equals(EMPTY)) {
             return new Decoded.Value<>(VectorClock.EMPTY);
         }

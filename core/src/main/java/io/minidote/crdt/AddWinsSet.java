@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.TreeEntry;
 import io.minidote.base.Weighed;
@@ -45,14 +46,14 @@ public final class AddWinsSet
         /// @param elements one or more; all of them get the dot of this add
         record Add(List<Bytes> elements) implements Operation {
             public Add {
-                elements = List.copyOf(elements);
+                elements = NullCheck.copy(elements, "elements");
             }
         }
 
         /// @param elements one or more
         record Remove(List<Bytes> elements) implements Operation {
             public Remove {
-                elements = List.copyOf(elements);
+                elements = NullCheck.copy(elements, "elements");
             }
         }
 

@@ -205,6 +205,8 @@ public record BoundedCounter(List<Holding> holdings)
                                             Prepared.refused(
                                                     "rights go to a replica, such as %s, not to '%s'"
                                                             .formatted(self, to)));
+            case Operation.HandOver(_, _, var n) when !isAmount(n) ->
+                    Prepared.refused("a handover takes a Long or BigInteger from 0, not " + n);
             case Operation.HandOver(var from, var to, var n) ->
                     from.equals(to) ? Prepared.nothing() : move(from, to, n, self);
             case Operation.Reset() -> {
@@ -213,6 +215,10 @@ public record BoundedCounter(List<Holding> holdings)
                 yield nothing || isNegative(left) ? Prepared.nothing() : spend(left, self);
             }
         };
+    }
+
+    private static boolean isAmount(Number n) {
+        return (n instanceof Long || n instanceof BigInteger) && !isNegative(n);
     }
 
     private static String notAnAmount(String operation, long n) {

@@ -76,6 +76,8 @@ public final class DataTypes {
         if (type instanceof DeclaredType<?, ?, ?> declared && declared.number > 0) {
             return declared.number;
         }
-        throw new IllegalArgumentException(type.name() + " is not in the catalogue");
+        throw new IllegalArgumentException(
+                "a key or field has the type %s, which is none of Minidote's"
+                        .formatted(type.name()));
     }
 }

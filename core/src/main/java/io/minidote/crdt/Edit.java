@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -54,7 +55,7 @@ public sealed interface Edit extends StringValue.Operation, Weighed {
     /// @param n a number that fits into the field
     record SetField(BitField field, long n) implements Edit {
         public SetField {
-            if (!field.fits(n)) {
+            if (!NullCheck.of(field, "field").fits(n)) {
                 throw new IllegalArgumentException(
                         "%d does not fit into %s".formatted(n, field.bits()));
             }

@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -10,8 +11,19 @@ import io.minidote.clock.CausalWriter;
 public record Field<S extends Crdt<S, O, E>, O, E>(Bytes key, DataType<S, O, E> type)
         implements Comparable<Field<?, ?, ?>>, Weighed {
 
+    public Field {
+        NullCheck.of(key, "key");
+        NullCheck.of(type, "type");
+    }
+
     /// An operation on the object of a field.
-    public record Change<S extends Crdt<S, O, E>, O, E>(Field<S, O, E> field, O operation) {}
+    public record Change<S extends Crdt<S, O, E>, O, E>(Field<S, O, E> field, O operation) {
+
+        public Change {
+            NullCheck.of(field, "field");
+            NullCheck.of(operation, "operation");
+        }
+    }
 
     /// The effect on the object of a field.
     public record Effect<S extends Crdt<S, O, E>, O, E>(Field<S, O, E> field, E effect) {}

@@ -92,6 +92,7 @@ public final class FieldAssignments {
     /// The last entry of each name, in ascending order.
     static List<Map.Entry<Bytes, Bytes>> ordered(List<Map.Entry<Bytes, Bytes>> strings) {
         var sorted = new ArrayList<>(strings);
+        sorted.replaceAll(FieldAssignments::immutable);
         sorted.sort(BY_NAME);
         var count = 0;
         for (var i = 0; i < sorted.size(); i++) {
@@ -101,6 +102,15 @@ public final class FieldAssignments {
             }
         }
         return List.copyOf(count < sorted.size() ? sorted.subList(0, count) : sorted);
+    }
+
+    /// An entry of [Map#entry] is not copied.
+    private static Map.Entry<Bytes, Bytes> immutable(Map.Entry<Bytes, Bytes> string) {
+        try {
+            return Map.Entry.copyOf(string);
+        } catch (NullPointerException _) {
+            throw new NullPointerException("strings contains null");
+        }
     }
 
     /// The steps of each single assignment.

@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -34,7 +35,7 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
         /// @param elements one or more
         record Add(List<Bytes> elements) implements Operation {
             public Add {
-                elements = List.copyOf(elements);
+                elements = NullCheck.copy(elements, "elements");
             }
         }
     }

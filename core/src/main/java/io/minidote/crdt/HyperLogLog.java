@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
@@ -44,7 +45,7 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
         /// @param elements if empty, the add still creates the object
         record Add(List<Bytes> elements) implements Operation {
             public Add {
-                elements = List.copyOf(elements);
+                elements = NullCheck.copy(elements, "elements");
             }
         }
 

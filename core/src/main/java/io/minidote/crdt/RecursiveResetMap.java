@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -58,14 +59,14 @@ public record RecursiveResetMap(Fields fields)
         /// @param strings one or more names with their values; of equal names the last one counts
         record Assign(List<Map.Entry<Bytes, Bytes>> strings) implements Operation {
             public Assign {
-                strings = FieldAssignments.ordered(strings);
+                strings = FieldAssignments.ordered(NullCheck.of(strings, "strings"));
             }
         }
 
         /// @param fields one or more
         record Remove(List<Field<?, ?, ?>> fields) implements Operation {
             public Remove {
-                fields = List.copyOf(fields);
+                fields = NullCheck.copy(fields, "fields");
             }
         }
 
@@ -83,7 +84,7 @@ public record RecursiveResetMap(Fields fields)
         record Delete(List<Bytes> fields) implements Operation {
 
             public Delete {
-                fields = List.copyOf(fields);
+                fields = NullCheck.copy(fields, "fields");
             }
         }
 

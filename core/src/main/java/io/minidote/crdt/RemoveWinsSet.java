@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
+import io.minidote.base.NullCheck;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
@@ -49,14 +50,14 @@ public record RemoveWinsSet(
         /// @param elements one or more; all of them get the dot of this add
         record Add(List<Bytes> elements) implements Operation {
             public Add {
-                elements = List.copyOf(elements);
+                elements = NullCheck.copy(elements, "elements");
             }
         }
 
         /// @param elements one or more, in the set or not
         record Remove(List<Bytes> elements) implements Operation {
             public Remove {
-                elements = List.copyOf(elements);
+                elements = NullCheck.copy(elements, "elements");
             }
         }
 

@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -118,7 +119,9 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         /// @param scores one or more
         record Add(Map<Bytes, Score> scores) implements Operation {
             public Add {
-                scores = Collections.unmodifiableMap(new TreeMap<>(scores));
+                scores =
+                        Collections.unmodifiableMap(
+                                new TreeMap<>(NullCheck.entries(scores, "scores")));
             }
         }
 
@@ -127,7 +130,9 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         /// @param scores one or more
         record AddIf(Condition condition, Map<Bytes, Score> scores) implements Operation {
             public AddIf {
-                scores = Collections.unmodifiableMap(new TreeMap<>(scores));
+                scores =
+                        Collections.unmodifiableMap(
+                                new TreeMap<>(NullCheck.entries(scores, "scores")));
             }
         }
 
@@ -141,7 +146,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         /// @param members one or more
         record Remove(List<Bytes> members) implements Operation {
             public Remove {
-                members = List.copyOf(members);
+                members = NullCheck.copy(members, "members");
             }
         }
 
@@ -150,7 +155,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         /// Removes all members except these. Its cost does not depend on the number of the others.
         record Retain(List<Bytes> members) implements Operation {
             public Retain {
-                members = List.copyOf(members);
+                members = NullCheck.copy(members, "members");
             }
         }
     }

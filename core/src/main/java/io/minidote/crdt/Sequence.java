@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
@@ -81,7 +82,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         /// Several deletions at once. Each index refers to the state before all of them.
         record DeleteEach(List<Delete> parts) implements Operation {
             public DeleteEach {
-                parts = List.copyOf(parts);
+                parts = NullCheck.copy(parts, "parts");
             }
         }
 

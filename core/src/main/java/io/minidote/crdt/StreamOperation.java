@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import java.util.List;
 import java.util.OptionalLong;
 
@@ -11,7 +12,7 @@ public sealed interface StreamOperation {
     /// @param words names and values of fields, alternating
     record Add(StreamId id, List<Bytes> words) implements StreamOperation {
         public Add {
-            words = List.copyOf(words);
+            words = NullCheck.copy(words, "words");
         }
     }
 
@@ -20,20 +21,20 @@ public sealed interface StreamOperation {
     /// @param millis the time in the id, unless the last id has a later one
     record Append(long millis, List<Bytes> words) implements StreamOperation {
         public Append {
-            words = List.copyOf(words);
+            words = NullCheck.copy(words, "words");
         }
     }
 
     /// Adds an entry again that had this id. It keeps the id, unless the stream has a greater one.
     record Restore(StreamId id, List<Bytes> words) implements StreamOperation {
         public Restore {
-            words = List.copyOf(words);
+            words = NullCheck.copy(words, "words");
         }
     }
 
     record Delete(List<StreamId> ids) implements StreamOperation {
         public Delete {
-            ids = List.copyOf(ids);
+            ids = NullCheck.copy(ids, "ids");
         }
     }
 
@@ -87,7 +88,7 @@ public sealed interface StreamOperation {
 
     record Acknowledge(Bytes group, List<StreamId> ids) implements StreamOperation {
         public Acknowledge {
-            ids = List.copyOf(ids);
+            ids = NullCheck.copy(ids, "ids");
         }
     }
 
@@ -99,7 +100,7 @@ public sealed interface StreamOperation {
     record Claim(Bytes group, Bytes consumer, long millis, List<Claimed> entries)
             implements StreamOperation {
         public Claim {
-            entries = List.copyOf(entries);
+            entries = NullCheck.copy(entries, "entries");
         }
     }
 

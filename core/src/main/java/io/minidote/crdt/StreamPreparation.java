@@ -69,6 +69,8 @@ record StreamPreparation(EntryStream stream, ReplicaId self) {
                     ofGroup(group, _ -> new StreamEffect.CreateConsumer(group, consumer));
             case StreamOperation.DeleteConsumer(var group, var consumer) ->
                     ofGroup(group, _ -> new StreamEffect.DeleteConsumer(group, consumer));
+            case StreamOperation.Deliver(_, _, var most, _) when most < 0 ->
+                    Prepared.refused("most counts entries from 0, not " + most);
             case StreamOperation.Deliver(var group, var consumer, var most, var keeps) -> {
                 var due =
                         stream.group(group).map(found -> stream.due(found, most)).orElse(List.of());
@@ -87,6 +89,9 @@ record StreamPreparation(EntryStream stream, ReplicaId self) {
                                             Math.max(0, active)));
             case StreamOperation.Acknowledge(var group, var ids) ->
                     ofGroup(group, _ -> new StreamEffect.Acknowledge(group, sorted(ids)));
+            case StreamOperation.Claim(_, _, _, var entries)
+                    when entries.stream().anyMatch(entry -> entry.deliveries() < 0) ->
+                    Prepared.refused("the deliveries of entries count from 0");
             case StreamOperation.Claim(var group, var consumer, var millis, var entries) ->
                     ofGroup(
                             group,

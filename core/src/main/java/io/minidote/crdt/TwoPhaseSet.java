@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -54,14 +55,14 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
         /// @param elements one or more
         record Add(List<Bytes> elements) implements Operation {
             public Add {
-                elements = List.copyOf(elements);
+                elements = NullCheck.copy(elements, "elements");
             }
         }
 
         /// @param elements one or more
         record Remove(List<Bytes> elements) implements Operation {
             public Remove {
-                elements = List.copyOf(elements);
+                elements = NullCheck.copy(elements, "elements");
             }
         }
 

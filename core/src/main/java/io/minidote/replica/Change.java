@@ -1,5 +1,6 @@
 package io.minidote.replica;
 
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
@@ -9,6 +10,11 @@ import java.util.Optional;
 
 /// One operation on one object.
 public record Change<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, O operation) {
+
+    public Change {
+        NullCheck.of(key, "key");
+        NullCheck.of(operation, "operation");
+    }
 
     /// Prepares it as the next change of a transaction.
     public Prepared<E> on(Writing writing) {
@@ -26,7 +32,7 @@ public record Change<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, O operatio
 
     /// The same; none of them happens if one extends a string beyond the limit.
     public static Intent all(List<Change<?, ?, ?>> changes, ValueLimit limit) {
-        return new All(List.copyOf(changes), limit);
+        return new All(NullCheck.copy(changes, "changes"), NullCheck.of(limit, "limit"));
     }
 
     private record All(List<Change<?, ?, ?>> changes, ValueLimit limit)

@@ -2,6 +2,8 @@ package io.minidote.replica;
 
 import io.minidote.base.Bytes;
 import io.minidote.budget.MemoryBudget;
+import io.minidote.crdt.DataType;
+import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Elements;
 import java.util.List;
 
@@ -21,9 +23,11 @@ public final class ChangeSize {
 
     private ChangeSize() {}
 
+    /// @throws IllegalArgumentException if a type is none of [DataTypes]
     public static ChangeSize of(List<Change<?, ?, ?>> changes) {
         var size = new ChangeSize();
         for (var change : changes) {
+            var _ = DataTypes.number(change.key().type());
             size.changes++;
             size.addBytes(change.key().bucket());
             size.addBytes(change.key().key());
@@ -39,6 +43,8 @@ public final class ChangeSize {
         } else if (element instanceof Elements elements) {
             bytes += elements.weight();
             longest = Math.max(longest, elements.longest());
+        } else if (element instanceof DataType<?, ?, ?> type) {
+            var _ = DataTypes.number(type);
         }
     }
 

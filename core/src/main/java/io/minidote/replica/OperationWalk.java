@@ -2,6 +2,7 @@ package io.minidote.replica;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Elements;
 import io.minidote.crdt.Registers;
@@ -56,7 +57,7 @@ public final class OperationWalk {
 
     private static Object read(Method component, Object record) {
         try {
-            return component.invoke(record);
+            return NullCheck.of(component.invoke(record), component.getName());
         } catch (ReflectiveOperationException hidden) {
             throw new IllegalStateException(
                     "a part of an operation is not public: " + component, hidden);

@@ -1,6 +1,7 @@
 package io.minidote.replica;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.base.Weighed;
 
 /// Names what a client means to do once, however often it asks for it. The client chooses it: no
@@ -13,6 +14,7 @@ public record RequestId(Bytes bytes) implements Comparable<RequestId>, Weighed {
     public static final int LONGEST = 128;
 
     public RequestId {
+        NullCheck.of(bytes, "bytes");
         if (bytes.length() == 0 || bytes.length() > LONGEST) {
             throw new IllegalArgumentException(
                     "a request id has from 1 to %d bytes, not %d"
@@ -21,7 +23,7 @@ public record RequestId(Bytes bytes) implements Comparable<RequestId>, Weighed {
     }
 
     public static RequestId of(String text) {
-        return new RequestId(Bytes.of(text));
+        return new RequestId(NullCheck.bytes(text, "text"));
     }
 
     @Override

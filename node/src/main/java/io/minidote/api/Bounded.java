@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.base.NullCheck;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.BoundedCounter;
 import java.math.BigInteger;
@@ -38,6 +39,7 @@ public final class Bounded {
     /// @param replica a member's name
     /// @throws NotDone where this replica has not as many, or there is no such member
     public void transfer(long n, String replica) {
+        NullCheck.of(replica, "replica");
         place.update(new BoundedCounter.Operation.Transfer(n, replica));
     }
 

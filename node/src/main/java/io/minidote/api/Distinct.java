@@ -18,6 +18,7 @@ public final class Distinct {
 
     /// Lets the elements count, too, that another one has seen.
     public void merge(Distinct other) {
+        NullCheck.of(other, "other");
         place.update(new HyperLogLog.Operation.Merge(other.place.read().registers()));
     }
 

@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.json.JsonEffect;
@@ -19,10 +20,10 @@ import io.minidote.json.JsonStrings;
 import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue;
 import io.minidote.replica.Change;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A `json` document: what Redis clients reach by `JSON.*`. Values are JSON text, so a string needs
@@ -38,7 +39,11 @@ public final class Document {
 
     Document(Database database, String bucket, String key) {
         this.database = database;
-        this.key = new Key<>(Bytes.of(bucket), Bytes.of(key), JsonDocument.TYPE);
+        this.key =
+                new Key<>(
+                        NullCheck.bytes(bucket, "bucket"),
+                        NullCheck.bytes(key, "key"),
+                        JsonDocument.TYPE);
     }
 
     /// The whole text; empty if the document does not exist.
@@ -68,7 +73,7 @@ public final class Document {
 
     /// Replaces values, or adds a member to an object. The path `$` creates the document.
     public void set(String path, String json) {
-        var value = json(json);
+        var value = json(json, "json");
         demand(
                 edit(path, List.of(value), editor -> editor.set(value, When.ALWAYS)),
                 path,
@@ -80,7 +85,7 @@ public final class Document {
     ///
     /// @return whether it has assigned
     public boolean setIfAbsent(String path, String json) {
-        var value = json(json);
+        var value = json(json, "json");
         return edit(
                 path,
                 List.of(value),
@@ -93,7 +98,7 @@ public final class Document {
 
     /// Applies a merge patch (RFC 7396).
     public void merge(String path, String patch) {
-        var value = json(patch);
+        var value = json(patch, "patch");
         demand(edit(path, List.of(value), editor -> editor.merge(value)), path, "parent");
     }
 
@@ -143,7 +148,7 @@ public final class Document {
     ///
     /// @return their new lengths in bytes
     public List<Long> appendText(String path, String text) {
-        var string = JsonValues.parse(JsonStrings.quote(bytes(text)));
+        var string = JsonValues.parse(JsonStrings.quote(bytes(text, "text")));
         return each(path, "string", List.of(string), editor -> editor.appendText(string));
     }
 
@@ -226,23 +231,24 @@ public final class Document {
     }
 
     private static List<JsonText> values(String... json) {
-        if (json.length == 0) {
-            throw new IllegalArgumentException("at least one value is needed");
+        var texts = NullCheck.copy(Arrays.asList(NullCheck.of(json, "json")), "json");
+        if (texts.isEmpty()) {
+            throw new IllegalArgumentException("json is empty: at least one value is needed");
         }
-        return Stream.of(json).map(Document::json).toList();
+        return texts.stream().map(text -> json(text, "json")).toList();
     }
 
     private static JsonPath path(String text) {
-        return parse(text, "path", JsonPath::parse);
+        return parse(bytes(text, "path"), "path", JsonPath::parse);
     }
 
-    private static JsonText json(String text) {
-        return parse(text, "JSON", JsonValues::parse);
+    private static JsonText json(String text, String name) {
+        return parse(bytes(text, name), "JSON in " + name, JsonValues::parse);
     }
 
-    private static <T> T parse(String text, String what, Function<Bytes, T> parser) {
+    private static <T> T parse(Bytes text, String what, Function<Bytes, T> parser) {
         try {
-            return parser.apply(bytes(text));
+            return parser.apply(text);
         } catch (DocumentError error) {
             throw new IllegalArgumentException(
                     "invalid %s: %s".formatted(what, error.why()), error);
@@ -250,9 +256,10 @@ public final class Document {
     }
 
     /// Java would encode half a surrogate pair as a question mark.
-    private static Bytes bytes(String text) {
+    private static Bytes bytes(String text, String name) {
+        NullCheck.of(text, name);
         if (text.codePoints().anyMatch(each -> Character.getType(each) == Character.SURROGATE)) {
-            throw new IllegalArgumentException("the text has half a character: a lone surrogate");
+            throw new IllegalArgumentException(name + " has half a character: a lone surrogate");
         }
         return Bytes.of(text);
     }

@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
@@ -38,6 +39,7 @@ public final class Earlier extends Database {
     /// @throws NotDone.Refused always
     @Override
     public void update(List<Change<?, ?, ?>> changes) {
+        var _ = NullCheck.copy(changes, "changes");
         throw refusal();
     }
 

@@ -1,11 +1,12 @@
 package io.minidote.api;
 
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Operation;
-import java.util.List;
+import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.function.Predicate;
 
@@ -26,11 +27,12 @@ public final class Entries extends Fields {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Field<S, O, E> field) {
-        return place.read().get(field);
+        return place.read().get(NullCheck.of(field, "field"));
     }
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> void update(Field<S, O, E> field, O operation) {
+        NullCheck.of(field, "field");
         place.update(new Operation.Update(field.change(operation)));
     }
 
@@ -43,7 +45,7 @@ public final class Entries extends Fields {
     }
 
     public void remove(Field<?, ?, ?>... fields) {
-        place.update(new Operation.Remove(List.of(fields)));
+        place.update(new Operation.Remove(Arrays.asList(NullCheck.of(fields, "fields"))));
     }
 
     /// How long the string in a field lives. In a map that is in a map nothing expires by itself.

@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamEntry;
@@ -20,7 +21,10 @@ public final class EventLog {
     public record Entry(String id, SequencedMap<String, Bytes> fields) {
 
         public Entry {
-            fields = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(fields));
+            NullCheck.of(id, "id");
+            fields =
+                    Collections.unmodifiableSequencedMap(
+                            new LinkedHashMap<>(NullCheck.entries(fields, "fields")));
         }
 
         private static Entry of(StreamEntry entry) {
@@ -57,16 +61,17 @@ public final class EventLog {
 
     /// Adds an entry with one field.
     public void append(String field, String value) {
-        append(Map.of(field, value));
+        append(Map.of(NullCheck.of(field, "field"), NullCheck.of(value, "value")));
     }
 
     /// Adds an entry with a new id, which no other replica gives.
     public void append(Map<String, String> fields) {
         var words = new ArrayList<Bytes>();
-        fields.forEach((field, value) -> {
-            words.add(Bytes.of(field));
-            words.add(Bytes.of(value));
-        });
+        NullCheck.entries(fields, "fields")
+                .forEach((field, value) -> {
+                    words.add(Bytes.of(field));
+                    words.add(Bytes.of(value));
+                });
         place.update(new StreamOperation.Append(System.currentTimeMillis(), words));
     }
 
@@ -87,6 +92,9 @@ public final class EventLog {
 
     /// Takes out the oldest entries, so that `stay` of those seen here are left.
     public void trimTo(int stay) {
+        if (stay < 0) {
+            throw new IllegalArgumentException("stay counts entries from 0, not " + stay);
+        }
         var last = place.read().upToAllBut(stay);
         if (last.isPresent()) {
             place.update(new StreamOperation.Trim(last.get()));

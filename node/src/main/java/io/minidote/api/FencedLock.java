@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.base.NullCheck;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ public final class FencedLock implements AutoCloseable {
     ///
     /// @return false if the lock has ended already; it is not taken again
     public boolean renew(Duration lease) {
+        NullCheck.of(lease, "lease");
         return !isReleased && requests.renew(lease);
     }
 

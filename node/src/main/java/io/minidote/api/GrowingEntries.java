@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.GrowOnlyMap;
@@ -18,11 +19,12 @@ public final class GrowingEntries extends Fields {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Field<S, O, E> field) {
-        return place.read().get(field);
+        return place.read().get(NullCheck.of(field, "field"));
     }
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> void update(Field<S, O, E> field, O operation) {
+        NullCheck.of(field, "field");
         place.update(field.change(operation));
     }
 

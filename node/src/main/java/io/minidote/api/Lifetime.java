@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.base.NullCheck;
 import io.minidote.crdt.Expiry;
 import java.time.Instant;
 import java.util.Optional;
@@ -7,6 +8,8 @@ import java.util.Optional;
 /// An `expiry`: of several lives given at the same time, the longest. What has expired is as if it
 /// had never been; where nothing is, nothing expires.
 public final class Lifetime {
+
+    private static final Instant LATEST = Instant.ofEpochMilli(Expiry.LATEST).plusNanos(999_999);
 
     private final ObjectPlace<Expiry, Expiry.Operation> place;
 
@@ -18,6 +21,10 @@ public final class Lifetime {
     ///
     /// @param time to the millisecond, not before 1970
     public void expireAt(Instant time) {
+        if (NullCheck.of(time, "time").isBefore(Instant.EPOCH) || time.isAfter(LATEST)) {
+            throw new IllegalArgumentException(
+                    "time must be from %s to %s, not %s".formatted(Instant.EPOCH, LATEST, time));
+        }
         place.update(new Expiry.Operation.ExpireAt(time.toEpochMilli()));
     }
 

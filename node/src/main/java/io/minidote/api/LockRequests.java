@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
@@ -36,6 +37,8 @@ final class LockRequests {
     private final Bytes token = Bytes.of(UUID.randomUUID().toString());
 
     LockRequests(Minidote database, String bucket, String key) {
+        NullCheck.of(bucket, "bucket");
+        NullCheck.of(key, "key");
         if (key.endsWith(FENCE)) {
             throw new NotDone.Refused(
                     "'%s' ends with %s, as the key of a fencing number does; choose another name"
@@ -178,6 +181,7 @@ final class LockRequests {
     }
 
     private static long millis(Duration lease) {
+        NullCheck.of(lease, "lease");
         if (lease.compareTo(Duration.ofMillis(1)) < 0 || lease.compareTo(LONGEST) > 0) {
             throw new IllegalArgumentException(
                     "a lease lasts from a millisecond to 100 years, not " + lease);

@@ -78,6 +78,7 @@ public final class Minidote extends Database implements AutoCloseable {
     /// Opens a node and begins to run; [#awaitServing] waits until it serves. A node without peers
     /// serves at once.
     public static Minidote open(Configuration configuration) throws IOException {
+        NullCheck.of(configuration, "configuration");
         var opened = new Minidote(Node.open(configuration));
         if (configuration.isAlone()) {
             opened.awaitOrClose();
@@ -87,7 +88,7 @@ public final class Minidote extends Database implements AutoCloseable {
 
     /// This API over a node that runs already.
     public static Minidote over(Node node) {
-        return new Minidote(node);
+        return new Minidote(NullCheck.of(node, "node"));
     }
 
     /// One replica, alone, which keeps its data in memory and forgets it when it is closed.
@@ -139,8 +140,9 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @throws NotDone.Loading where it still does not after so long
     public void awaitServing(Duration patience) {
+        NullCheck.of(patience, "patience");
         try {
-            node.served().get(patience.toMillis(), TimeUnit.MILLISECONDS);
+            node.served().get(TimeUnit.NANOSECONDS.convert(patience), TimeUnit.NANOSECONDS);
         } catch (TimeoutException tooLong) {
             throw NotDone.because(notServing());
         } catch (ExecutionException stopped) {
@@ -148,6 +150,13 @@ public final class Minidote extends Database implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw NotDone.because(notServing());
+        }
+        demandRunning();
+    }
+
+    private void demandRunning() {
+        if (node.ended().isDone()) {
+            throw new NotDone.Stopped("the node has stopped");
         }
     }
 
@@ -165,20 +174,23 @@ public final class Minidote extends Database implements AutoCloseable {
 
     /// The values of all keys at one moment that covers `clock`.
     public Values readObjects(List<Key<?, ?, ?>> keys, VectorClock clock) {
-        return values(keys, view(clock), clock);
+        var named = NullCheck.copy(keys, "keys");
+        return values(named, view(NullCheck.of(clock, "clock")), clock);
     }
 
     /// The same without waiting for it.
     public CompletableFuture<Values> readObjectsAsync(List<Key<?, ?, ?>> keys, VectorClock clock) {
-        return askToCover(clock)
-                .thenApplyAsync(response -> values(keys, covered(response), clock), ELSEWHERE);
+        var named = NullCheck.copy(keys, "keys");
+        return askToCover(NullCheck.of(clock, "clock"))
+                .thenApplyAsync(response -> values(named, covered(response), clock), ELSEWHERE);
     }
 
     /// Makes all changes from left to right, or none of them, on a state that covers `clock`.
     ///
     /// @return a clock that covers `clock` and these changes
     public VectorClock updateObjects(List<Change<?, ?, ?>> changes, VectorClock clock) {
-        return updated(askToUpdate(intent(changes), clock).join()).join(clock);
+        return updated(askToUpdate(intent(NullCheck.copy(changes, "changes")), clock).join())
+                .join(clock);
     }
 
     /// The same, once: a replica that has the changes of this request does not repeat them. A
@@ -194,7 +206,7 @@ public final class Minidote extends Database implements AutoCloseable {
     /// Makes all changes from left to right, or none of them, without waiting for it.
     public CompletableFuture<VectorClock> updateObjectsAsync(
             List<Change<?, ?, ?>> changes, VectorClock clock) {
-        return updateAsync(intent(changes), clock);
+        return updateAsync(intent(NullCheck.copy(changes, "changes")), clock);
     }
 
     /// The same, once.
@@ -219,7 +231,8 @@ public final class Minidote extends Database implements AutoCloseable {
     }
 
     private Intent once(List<Change<?, ?, ?>> changes, RequestId request) {
-        return once(intent(changes), request, changes);
+        var copy = NullCheck.copy(changes, "changes");
+        return once(intent(copy), NullCheck.of(request, "request"), copy);
     }
 
     /// @param content the changes or keys by which a repetition is recognized
@@ -230,6 +243,7 @@ public final class Minidote extends Database implements AutoCloseable {
     }
 
     private CompletableFuture<Response> askToUpdate(Intent intent, VectorClock clock) {
+        NullCheck.of(clock, "clock");
         return ask(answer -> {
             node.update(own(clock), deadline(), intent, answer);
             node.flush();
@@ -250,12 +264,16 @@ public final class Minidote extends Database implements AutoCloseable {
     /// @throws NotDone.Refused if the pattern is invalid or looks like a glob, or a member does not
     ///   confirm it in time
     public void makeStrong(String bucket, String pattern) {
+        NullCheck.of(bucket, "bucket");
+        NullCheck.of(pattern, "pattern");
         changePattern("add", pattern, "--database", bucket);
     }
 
     /// The same for keys that contain characters such as `?` or `[`. Only a `*` at the end is
     /// special.
     public void makeStrongLiterally(String bucket, String pattern) {
+        NullCheck.of(bucket, "bucket");
+        NullCheck.of(pattern, "pattern");
         changePattern("add", pattern, "--database", bucket, "--literal");
     }
 
@@ -264,6 +282,8 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @throws NotDone.Refused if there is no such pattern, or no majority confirms the removal
     public void removeStrong(String bucket, String pattern) {
+        NullCheck.of(bucket, "bucket");
+        NullCheck.of(pattern, "pattern");
         changePattern("remove", pattern, "--database", bucket);
     }
 
@@ -285,6 +305,7 @@ public final class Minidote extends Database implements AutoCloseable {
                         Stream.concat(Stream.of("strong"), Stream.of(words)).toList(),
                         answer::complete);
         if (answer.join() instanceof Administration.Answer.Refused refused) {
+            demandRunning();
             throw new NotDone.Refused(
                     refused.why().replace("add --literal", "use makeStrongLiterally"));
         }
@@ -301,6 +322,7 @@ public final class Minidote extends Database implements AutoCloseable {
     /// @throws NotDone.NoQuorum if no majority is reachable by then
     /// @throws NotDone.Refused if the keys are not strong
     public FencedLock lock(String bucket, String key, Duration lease, Duration patience) {
+        NullCheck.of(patience, "patience");
         return new LockRequests(this, bucket, key).take(lease, patience);
     }
 
@@ -364,24 +386,28 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @throws NotDone.TooEarly where it does not reach so far; it says how far
     public Earlier at(VectorClock clock) {
+        NullCheck.of(clock, "clock");
         return new Earlier(view(new PointInTime.Had(clock), Scope.ALL), this);
     }
 
     /// All there was at the last moment at which nothing had happened here that was done later than
     /// `time`.
     public Earlier at(Instant time) {
+        NullCheck.of(time, "time");
         return new Earlier(view(new PointInTime.At(time, false), Scope.ALL), this);
     }
 
     /// The values of all keys when exactly what `clock` covers had happened.
     public Values readObjectsAt(List<Key<?, ?, ?>> keys, VectorClock clock) {
-        return values(keys, new PointInTime.Had(clock));
+        NullCheck.of(clock, "clock");
+        return values(NullCheck.copy(keys, "keys"), new PointInTime.Had(clock));
     }
 
     /// The values of all keys at the last moment at which nothing had happened here that was done
     /// later than `time`, and the clock of that moment.
     public Values readObjectsAt(List<Key<?, ?, ?>> keys, Instant time) {
-        return values(keys, new PointInTime.At(time, false));
+        NullCheck.of(time, "time");
+        return values(NullCheck.copy(keys, "keys"), new PointInTime.At(time, false));
     }
 
     private Values values(List<Key<?, ?, ?>> keys, PointInTime then) {
@@ -403,10 +429,11 @@ public final class Minidote extends Database implements AutoCloseable {
     /// Watches what happens to some objects, and has happened beyond `from`: goes on with a watch
     /// of this replica or another from its clock, once all of that is here.
     public Watch watch(List<Watched> what, VectorClock from) {
-        what.forEach(slots::demand);
-        var watch = new Watch(node, from);
+        var watched = NullCheck.copy(what, "what");
+        var watch = new Watch(node, NullCheck.of(from, "from"));
+        watched.forEach(slots::demand);
         var response =
-                ask(answer -> node.watch(what, own(from), deadline(), watch.watcher(), answer))
+                ask(answer -> node.watch(watched, own(from), deadline(), watch.watcher(), answer))
                         .join();
         if (response instanceof Response.Watching(var number)) {
             watch.begins(number);
@@ -461,9 +488,9 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @throws IllegalArgumentException if `most` is below 1, or the window below a millisecond
     public RateLimit rateLimit(String bucket, String key, long most, Duration window) {
-        return new RateLimit(
-                this,
-                new Limit(new Location(Bytes.of(bucket), Bytes.of(key)), most, window.toMillis()));
+        var name = new Location(NullCheck.bytes(bucket, "bucket"), NullCheck.bytes(key, "key"));
+        var millis = TimeUnit.MILLISECONDS.convert(NullCheck.of(window, "window"));
+        return new RateLimit(this, new Limit(name, most, millis));
     }
 
     Allowance take(Limit limit, long cost) {
@@ -493,6 +520,7 @@ public final class Minidote extends Database implements AutoCloseable {
     /// Begins an interactive transaction on a view that covers `clock`. It may stay open for
     /// `transaction.timeout`.
     public Transaction transaction(VectorClock clock) {
+        NullCheck.of(clock, "clock");
         var response = ask(answer -> node.open(own(clock), deadline(), answer)).join();
         if (response instanceof Response.Opened(var number, var at, var view, _)) {
             return new Transaction(

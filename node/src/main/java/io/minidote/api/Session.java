@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
@@ -21,8 +22,8 @@ public final class Session extends Database {
     private VectorClock clock;
 
     public Session(Minidote database, VectorClock clock) {
-        this.database = database;
-        this.clock = clock;
+        this.database = NullCheck.of(database, "database");
+        this.clock = NullCheck.of(clock, "clock");
     }
 
     /// Everything this session has seen and done.

@@ -1,6 +1,8 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
+import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
 import io.minidote.replica.Watched;
 import io.minidote.shard.ShardMap;
@@ -25,6 +27,7 @@ record SlotCheck(@Nullable ShardMap shards, Supplier<Move> move) {
     ///
     /// @throws NotDone.Refused if this shard does not serve it
     int add(int slot, Key<?, ?, ?> key) {
+        var _ = DataTypes.number(NullCheck.of(key, "key").type()); // refuses a program's own type
         demandServed(key.key());
         if (shards == null) {
             return slot;

@@ -46,6 +46,7 @@ public final class Text {
     ///
     /// @param n may be negative
     public void increment(BigDecimal n) {
+        NullCheck.of(n, "n");
         place.update(
                 new StringValue.Operation.IncrementDecimal(
                         Decimal.of(n)
@@ -78,6 +79,8 @@ public final class Text {
     ///
     /// @param n may be negative
     public void incrementField(BitField field, long n, BitField.Overflow overflow) {
+        NullCheck.of(field, "field");
+        NullCheck.of(overflow, "overflow");
         place.update(new Edit.IncrementField(field, n, overflow));
     }
 

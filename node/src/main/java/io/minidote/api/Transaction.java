@@ -1,6 +1,7 @@
 package io.minidote.api;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
@@ -93,7 +94,8 @@ public final class Transaction extends Database implements AutoCloseable {
     /// Tries the changes out, so that this transaction sees them. A refused one is thrown at once;
     /// those before it stand.
     @Override
-    public void update(List<Change<?, ?, ?>> more) {
+    public void update(List<Change<?, ?, ?>> changes) {
+        var more = NullCheck.copy(changes, "changes");
         requireOpen();
         mayWrite |= !more.isEmpty();
         try {
@@ -168,6 +170,7 @@ public final class Transaction extends Database implements AutoCloseable {
     /// @throws NotDone.Refused if the id was used for a request that began with another read or
     ///   change
     public VectorClock commit(RequestId request) {
+        NullCheck.of(request, "request");
         requireOpen();
         state = State.COMMITTED;
         return committed(

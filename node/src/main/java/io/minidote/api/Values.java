@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.base.NullCheck;
 import io.minidote.clock.VectorClock;
 import java.util.List;
 
@@ -12,6 +13,7 @@ import java.util.List;
 public record Values(List<Object> values, VectorClock clock) {
 
     public Values {
-        values = List.copyOf(values);
+        NullCheck.of(clock, "clock");
+        values = NullCheck.copy(values, "values");
     }
 }

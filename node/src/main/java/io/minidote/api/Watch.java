@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.base.NullCheck;
 import io.minidote.clock.VectorClock;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
@@ -90,10 +91,11 @@ public final class Watch implements AutoCloseable {
 
     /// Takes the next event, if there is one within that time.
     public synchronized Optional<WatchEvent> next(Duration patience) throws InterruptedException {
-        var until = System.nanoTime() + patience.toNanos();
+        var began = System.nanoTime();
+        var limit = Math.max(0, TimeUnit.NANOSECONDS.convert(NullCheck.of(patience, "patience")));
         while (events.isEmpty()) {
             throwIfOver();
-            var left = until - System.nanoTime();
+            var left = limit - (System.nanoTime() - began);
             if (left <= 0) {
                 return Optional.empty();
             }

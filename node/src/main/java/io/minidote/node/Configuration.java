@@ -1,6 +1,7 @@
 package io.minidote.node;
 
 import io.minidote.base.Excerpt;
+import io.minidote.base.NullCheck;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.consensus.GroupOptions;
 import io.minidote.eviction.Eviction;
@@ -88,6 +89,7 @@ public final class Configuration {
     ///
     /// @throws WrongConfiguration if the file is missing, or a setting is unknown or invalid
     public static Configuration load(Path file) throws IOException {
+        NullCheck.of(file, "file");
         return load(file, ConfigurationFile.read(file, ""), Map.of(), Map.of());
     }
 
@@ -103,6 +105,10 @@ public final class Configuration {
             Map<String, String> environment,
             Map<String, String> flags)
             throws IOException {
+        NullCheck.of(folder, "folder");
+        NullCheck.of(file, "file");
+        NullCheck.entries(environment, "environment");
+        NullCheck.entries(flags, "flags");
         var local = folder.resolve(FILE);
         var fallback = environment.getOrDefault(DEFAULT_FILE, "");
         var usesFallback =
@@ -180,6 +186,8 @@ public final class Configuration {
 
     /// The same but for one setting.
     public <T> Configuration with(Setting<T> setting, T value) {
+        NullCheck.of(setting, "setting");
+        NullCheck.of(value, "value");
         var more = new TreeMap<>(chosen);
         var right = setting.parse(setting.print(value), "given by the program");
         more.put(setting.key(), new Chosen(right, "program"));
@@ -203,6 +211,7 @@ public final class Configuration {
 
     @SuppressWarnings("unchecked") // a value stands under the key of the setting that parsed it
     public <T> T get(Setting<T> setting) {
+        NullCheck.of(setting, "setting");
         var here = chosen.get(setting.key());
         if (here != null) {
             return (T) here.value();
@@ -221,12 +230,14 @@ public final class Configuration {
 
     /// Whether a setting has a value of its own.
     public boolean isSet(Setting<?> setting) {
+        NullCheck.of(setting, "setting");
         return chosen.containsKey(setting.key());
     }
 
     /// Where a setting's value came from: `minidote.toml:3`, `environment MINIDOTE_NODES`, `flag
     /// --nodes`, `default`.
     public String source(Setting<?> setting) {
+        NullCheck.of(setting, "setting");
         var here = chosen.get(setting.key());
         if (here != null) {
             return here.source();
@@ -243,6 +254,7 @@ public final class Configuration {
 
     /// A setting's value as text, but for passwords.
     public <T> String text(Setting<T> setting) {
+        NullCheck.of(setting, "setting");
         var text = setting.print(get(setting));
         return setting.isSecret() && !text.isEmpty() ? Setting.NOT_SHOWN : text;
     }

@@ -1,5 +1,7 @@
 package io.minidote.node;
 
+import io.minidote.base.Invariant.InvariantBroken;
+import io.minidote.base.NullCheck;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Intent;
 import io.minidote.shard.ShardMap;
@@ -25,7 +27,13 @@ record GuardedBatch(Batch batch, @Nullable ShardMap shards) implements Batch {
 
     @Override
     public Intent intent(int index) {
-        return new GuardedIntent(batch.intent(index), shards);
+        try {
+            return new GuardedIntent(NullCheck.of(batch.intent(index), "its intent"), shards);
+        } catch (InvariantBroken broken) {
+            throw broken;
+        } catch (Exception | AssertionError | LinkageError thrown) {
+            return _ -> GuardedIntent.refusal(thrown);
+        }
     }
 
     @Override

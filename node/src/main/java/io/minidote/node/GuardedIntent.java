@@ -4,6 +4,7 @@ import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Invariant.InvariantBroken;
+import io.minidote.base.NullCheck;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
@@ -19,8 +20,8 @@ record GuardedIntent(Intent intent, @Nullable ShardMap shards) implements Intent
     /// The intent of a forwarded command, or a refusal if the command can't be read.
     static Intent decode(Function<Bytes, Intent> intents, Bytes command) {
         try {
-            return intents.apply(command);
-        } catch (RuntimeException thrown) {
+            return NullCheck.of(intents.apply(command), "its intent");
+        } catch (Exception | AssertionError | LinkageError thrown) {
             LOG.error("a forwarded command can't be read", thrown);
             return _ -> new Outcome.Refused("the leader can't read the command: " + thrown);
         }
@@ -29,7 +30,7 @@ record GuardedIntent(Intent intent, @Nullable ShardMap shards) implements Intent
     @Override
     public Outcome on(Writing writing) {
         try {
-            var outcome = intent.on(writing);
+            var outcome = NullCheck.of(intent.on(writing), "its outcome");
             if (shards != null) {
                 for (var key = ((TransactionBuilder) writing).firstKey();
                         key != null;
@@ -45,10 +46,14 @@ record GuardedIntent(Intent intent, @Nullable ShardMap shards) implements Intent
                     : outcome;
         } catch (InvariantBroken broken) {
             throw broken;
-        } catch (RuntimeException thrown) {
-            LOG.error("an update threw, and has not happened", thrown);
-            return new Outcome.Refused("the update threw " + thrown);
+        } catch (Exception | AssertionError | LinkageError thrown) {
+            return refusal(thrown);
         }
+    }
+
+    static Outcome refusal(Throwable thrown) {
+        LOG.error("an update threw, and has not happened", thrown);
+        return new Outcome.Refused("the update threw " + thrown);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.minidote.node;
 
 import io.minidote.base.Excerpt;
+import io.minidote.base.NullCheck;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -44,6 +45,7 @@ public final class Setting<T> implements AllSettings {
 
     /// The setting called `key`, if there is one.
     public static Optional<Setting<?>> named(String key) {
+        NullCheck.of(key, "key");
         for (var setting : ALL) {
             if (setting.key.equals(key)) {
                 return Optional.of(setting);
@@ -97,6 +99,7 @@ public final class Setting<T> implements AllSettings {
     }
 
     public String print(T value) {
+        NullCheck.of(value, "value");
         return kind.print().apply(value);
     }
 

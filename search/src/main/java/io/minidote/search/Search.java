@@ -2,6 +2,7 @@ package io.minidote.search;
 
 import io.minidote.api.Minidote;
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.clock.VectorClock;
 import io.minidote.node.Node;
 import io.minidote.replica.Response;
@@ -19,7 +20,6 @@ import io.minidote.search.service.ReplicaFailure;
 import io.minidote.search.service.SearchCaller;
 import io.minidote.search.service.SearchService;
 import io.minidote.state.StoredIndex;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -35,7 +35,11 @@ public final class Search {
     /// @param failures the keys that are excluded because of a malformed value
     /// @param progress below 1 while this replica builds the index
     public record Description(
-            List<String> definition, long documents, long failures, double progress) {}
+            List<String> definition, long documents, long failures, double progress) {
+        public Description {
+            definition = NullCheck.copy(definition, "definition");
+        }
+    }
 
     private final Minidote database;
     private final SearchService service;
@@ -47,7 +51,7 @@ public final class Search {
 
     /// From now on, the replica maintains the indexes of its cluster.
     public static Search open(Minidote database) {
-        return new Search(database);
+        return new Search(NullCheck.of(database, "database"));
     }
 
     public static Search open(Node node) {
@@ -59,33 +63,47 @@ public final class Search {
     /// @param definition the words of FT.CREATE after the name
     /// @return a clock that covers the index
     public VectorClock create(String bucket, String index, String... definition) {
-        return edit(IndexEdit.Kind.CREATE, bucket, index, definition);
+        return edit(
+                IndexEdit.Kind.CREATE,
+                bucket,
+                NullCheck.bytes(index, "index"),
+                NullCheck.bytes(definition, "definition"));
     }
 
     /// @param fields the words of FT.ALTER after `SCHEMA ADD`
     public VectorClock addFields(String bucket, String index, String... fields) {
-        return edit(IndexEdit.Kind.ALTER, bucket, index, fields);
+        return edit(
+                IndexEdit.Kind.ALTER,
+                bucket,
+                NullCheck.bytes(index, "index"),
+                NullCheck.bytes(fields, "fields"));
     }
 
     /// Drops an index and its aliases. The keys stay.
     public VectorClock drop(String bucket, String index) {
-        return edit(IndexEdit.Kind.DROP, bucket, index);
+        return edit(IndexEdit.Kind.DROP, bucket, NullCheck.bytes(index, "index"), List.of());
     }
 
     /// Adds an alias, or moves it to another index.
     public VectorClock alias(String bucket, String alias, String index) {
-        return edit(IndexEdit.Kind.UPDATE_ALIAS, bucket, alias, index);
+        return edit(
+                IndexEdit.Kind.UPDATE_ALIAS,
+                bucket,
+                NullCheck.bytes(alias, "alias"),
+                List.of(NullCheck.bytes(index, "index")));
     }
 
     public VectorClock removeAlias(String bucket, String alias) {
-        return edit(IndexEdit.Kind.DELETE_ALIAS, bucket, alias);
+        return edit(
+                IndexEdit.Kind.DELETE_ALIAS, bucket, NullCheck.bytes(alias, "alias"), List.of());
     }
 
     public List<String> indexes(String bucket) {
         await(VectorClock.EMPTY);
         return texts(
                 SearchService.names(
-                        database.node().view().bucket(StoredIndex.BUCKET), Bytes.of(bucket)));
+                        database.node().view().bucket(StoredIndex.BUCKET),
+                        NullCheck.bytes(bucket, "bucket")));
     }
 
     public Description describe(String bucket, String index) {
@@ -115,7 +133,7 @@ public final class Search {
 
     private SearchResult results(Lookup.Kind kind, String bucket, String index, SearchQuery query) {
         return read(
-                lookup(kind, bucket, index, query.words()),
+                lookup(kind, bucket, index, NullCheck.of(query, "query").words()),
                 query.clock(),
                 (view, page) ->
                         new SearchResult(
@@ -139,7 +157,7 @@ public final class Search {
                         fields.put(name.text(), plain(value));
                     }
                 });
-        return new SearchResult.Item(key, row.score(), Collections.unmodifiableMap(fields));
+        return new SearchResult.Item(key, row.score(), fields);
     }
 
     private static Object plain(Value value) {
@@ -157,7 +175,8 @@ public final class Search {
     private static Lookup lookup(Lookup.Kind kind, String bucket, String index, List<Bytes> words) {
         return new Lookup(
                 kind,
-                StoredIndex.index(Bytes.of(bucket), Bytes.of(index)),
+                StoredIndex.index(
+                        NullCheck.bytes(bucket, "bucket"), NullCheck.bytes(index, "index")),
                 words,
                 Visibility.ALL,
                 SearchCaller.NODE,
@@ -177,11 +196,10 @@ public final class Search {
         });
     }
 
-    private VectorClock edit(IndexEdit.Kind kind, String bucket, String name, String... words) {
+    private VectorClock edit(IndexEdit.Kind kind, String bucket, Bytes name, List<Bytes> words) {
         return translated(() ->
                 service.edit(
-                        new IndexEdit(
-                                kind, Bytes.of(bucket), Bytes.of(name), SearchQuery.bytes(words)),
+                        new IndexEdit(kind, NullCheck.bytes(bucket, "bucket"), name, words),
                         SearchCaller.NODE,
                         _ -> true));
     }

@@ -1,6 +1,7 @@
 package io.minidote.search;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.clock.VectorClock;
 import io.minidote.search.schema.Value;
 import java.nio.ByteBuffer;
@@ -23,11 +24,10 @@ public final class SearchQuery {
 
     /// @param text such as `@brand:{$brand} @price:[0 100]`
     public static SearchQuery of(String text) {
-        return new SearchQuery(bytes(text, "DIALECT", "2"), List.of(), VectorClock.EMPTY);
-    }
-
-    static List<Bytes> bytes(String... words) {
-        return Stream.of(words).map(Bytes::of).toList();
+        return new SearchQuery(
+                List.of(NullCheck.bytes(text, "text"), Bytes.of("DIALECT"), Bytes.of("2")),
+                List.of(),
+                VectorClock.EMPTY);
     }
 
     private static List<Bytes> joined(List<Bytes> first, List<Bytes> second) {
@@ -36,11 +36,12 @@ public final class SearchQuery {
 
     /// The value of `$name`. It is never parsed as a query, so it may come from a user.
     public SearchQuery parameter(String name, Bytes value) {
-        return new SearchQuery(words, joined(parameters, List.of(Bytes.of(name), value)), clock);
+        var pair = List.of(NullCheck.bytes(name, "name"), NullCheck.of(value, "value"));
+        return new SearchQuery(words, joined(parameters, pair), clock);
     }
 
     public SearchQuery parameter(String name, String value) {
-        return parameter(name, Bytes.of(value));
+        return parameter(name, NullCheck.bytes(value, "value"));
     }
 
     public SearchQuery parameter(String name, double value) {
@@ -49,11 +50,12 @@ public final class SearchQuery {
 
     /// For a vector field of the type `FLOAT32`.
     public SearchQuery parameter(String name, float[] vector) {
-        return parameter(name, vector(vector));
+        return parameter(name, vector(NullCheck.of(vector, "vector")));
     }
 
     /// The bytes of a `FLOAT32` vector, as a hash stores them.
     public static Bytes vector(float... elements) {
+        NullCheck.of(elements, "elements");
         var bytes =
                 ByteBuffer.allocate(Float.BYTES * elements.length).order(ByteOrder.LITTLE_ENDIAN);
         bytes.asFloatBuffer().put(elements);
@@ -62,17 +64,19 @@ public final class SearchQuery {
 
     /// For [Search#find].
     public SearchQuery sortBy(String field) {
-        return with("SORTBY", field);
+        return with("SORTBY", NullCheck.of(field, "field"));
     }
 
     /// For [Search#find].
     public SearchQuery sortByDescending(String field) {
-        return with("SORTBY", field, "DESC");
+        return with("SORTBY", NullCheck.of(field, "field"), "DESC");
     }
 
     /// For [Search#find]: only these fields or paths.
     public SearchQuery returning(String... fields) {
-        return with("RETURN", Integer.toString(fields.length)).with(fields);
+        var names = NullCheck.bytes(fields, "fields");
+        var counted = with("RETURN", Integer.toString(names.size()));
+        return new SearchQuery(joined(counted.words, names), parameters, clock);
     }
 
     /// Without it, a search returns the first ten matches.
@@ -82,12 +86,12 @@ public final class SearchQuery {
 
     /// Any option of FT.SEARCH or step of FT.AGGREGATE, word by word.
     public SearchQuery with(String... option) {
-        return new SearchQuery(joined(words, bytes(option)), parameters, clock);
+        return new SearchQuery(joined(words, NullCheck.bytes(option, "option")), parameters, clock);
     }
 
     /// Waits until the replica has everything that this clock covers.
     public SearchQuery after(VectorClock seen) {
-        return new SearchQuery(words, parameters, clock.join(seen));
+        return new SearchQuery(words, parameters, clock.join(NullCheck.of(seen, "seen")));
     }
 
     public VectorClock clock() {

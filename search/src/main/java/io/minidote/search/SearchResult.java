@@ -1,8 +1,11 @@
 package io.minidote.search;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.clock.VectorClock;
 import io.minidote.search.schema.Value;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +17,8 @@ import java.util.Optional;
 public record SearchResult(long total, List<Item> items, VectorClock clock) {
 
     public SearchResult {
-        items = List.copyOf(items);
+        NullCheck.of(clock, "clock");
+        items = NullCheck.copy(items, "items");
     }
 
     /// @param key empty in an aggregation
@@ -24,9 +28,16 @@ public record SearchResult(long total, List<Item> items, VectorClock clock) {
     ///   `$`
     public record Item(Bytes key, double score, Map<String, Object> fields) {
 
+        public Item {
+            NullCheck.of(key, "key");
+            fields =
+                    Collections.unmodifiableMap(
+                            new LinkedHashMap<>(NullCheck.entries(fields, "fields")));
+        }
+
         /// A field as text; empty if it is missing.
         public Optional<String> text(String name) {
-            return Optional.ofNullable(fields.get(name))
+            return Optional.ofNullable(fields.get(NullCheck.of(name, "name")))
                     .map(value ->
                             switch (value) {
                                 case Bytes bytes -> bytes.text();

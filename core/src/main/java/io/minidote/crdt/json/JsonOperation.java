@@ -1,6 +1,7 @@
 package io.minidote.crdt.json;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.json.Arithmetic;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
@@ -46,6 +47,10 @@ public sealed interface JsonOperation {
     /// Inserts elements into an array before an index from 0 to its size, or at [#END].
     record Insert(JsonPlace place, int index, List<JsonText> values) implements JsonOperation {
         public static final int END = -1;
+
+        public Insert {
+            values = NullCheck.copy(values, "values");
+        }
     }
 
     /// Keeps only the elements of an array from index `from` up to `to`, which is excluded.
@@ -53,7 +58,11 @@ public sealed interface JsonOperation {
 
     /// Several operations as one effect, refused as a whole. All places refer to the document
     /// before it. Deeper places are changed first, and one number or string is edited only once.
-    record All(List<JsonOperation> operations) implements JsonOperation {}
+    record All(List<JsonOperation> operations) implements JsonOperation {
+        public All {
+            operations = NullCheck.copy(operations, "operations");
+        }
+    }
 
     /// An operation whose places depend on the document, such as the matches of a path.
     non-sealed interface Derived extends JsonOperation {
