@@ -413,7 +413,17 @@ public final class Administration {
 
     /// Answers from a thread of its own, which may block.
     private static void later(String verb, Consumer<Answer> answer, Supplier<Answer> work) {
-        Thread.ofVirtual().name("minidote-" + verb).start(() -> answer.accept(work.get()));
+        var failed = refused("%s has failed: see the log; it may have had an effect", verb);
+        Thread.ofVirtual()
+                .name("minidote-" + verb)
+                .start(() -> {
+                    Answer result = failed;
+                    try {
+                        result = work.get();
+                    } finally {
+                        answer.accept(result);
+                    }
+                });
     }
 
     private static Refusal refusal(String why, Object... values) {

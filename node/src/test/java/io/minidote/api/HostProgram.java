@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import javax.management.NotificationEmitter;
@@ -232,7 +233,7 @@ final class HostProgram {
                         } catch (NotDone.Stopped _) {
                             return;
                         } catch (NotDone.OutOfMemory | OutOfMemoryError _) {
-                            Thread.yield();
+                            LockSupport.parkNanos(1_000_000);
                         }
                     }
                 };

@@ -1,5 +1,7 @@
 package io.minidote.link.tcp;
 
+import static io.minidote.link.HeapShortage.outlasting;
+
 import io.minidote.base.Bytes;
 import io.minidote.link.LineOptions;
 import io.minidote.link.Link;
@@ -111,13 +113,16 @@ public final class JGroupsLink implements Link {
                 Thread.ofPlatform()
                         .daemon()
                         .name("link-%s-watch".formatted(self.name()))
-                        .start(() -> watch(listening));
-        seeking = Thread.ofVirtual().name("link-%s-seek".formatted(self.name())).start(discovery);
+                        .start(outlasting(() -> watch(listening)));
+        seeking =
+                Thread.ofVirtual()
+                        .name("link-%s-seek".formatted(self.name()))
+                        .start(outlasting(discovery));
         tls.ifPresent(secured ->
                 renewing =
                         Thread.ofVirtual()
                                 .name("link-%s-renew".formatted(self.name()))
-                                .start(() -> renew(secured)));
+                                .start(outlasting(() -> renew(secured))));
     }
 
     /// Begins to speak to a peer, once.
@@ -128,7 +133,7 @@ public final class JGroupsLink implements Link {
                 var name = "link-%s-to-%s".formatted(self.name(), peer.name);
                 // A virtual thread would wake its carrier and the thread of its timer for each
                 // message.
-                var thread = Thread.ofPlatform().daemon().name(name).start(outbound);
+                var thread = Thread.ofPlatform().daemon().name(name).start(outlasting(outbound));
                 speaking.put(peer, new Speaking(outbound, thread));
             }
         }
