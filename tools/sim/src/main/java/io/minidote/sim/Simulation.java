@@ -228,7 +228,7 @@ public final class Simulation {
 
     private void awaitQuiet() {
         for (var round = 0;
-                round < (run.has(Feature.SLOW_LINKS) || mergesInChain() ? SLOW_ROUNDS : 1);
+                round < (run.has(Feature.SLOW_LINKS) || mergesLate() ? SLOW_ROUNDS : 1);
                 round++) {
             var starts = starts();
             if (becomesQuiet() || starts == starts()) {
@@ -238,11 +238,14 @@ public final class Simulation {
     }
 
     /// No link reports the cuts of a chain. So each node waits its whole patience for a merge in
-    /// place, and only then can pass the state on.
-    private boolean mergesInChain() {
-        return !faultInjector.everyLinkWorks()
-                && run.has(Feature.MERGES_IN_PLACE)
-                && nodes.stream().anyMatch(SimulatedNode::awaitsMerge);
+    /// place, and only then can pass the state on. A merge that does not fit is followed by a rest
+    /// of up to 135 s.
+    private boolean mergesLate() {
+        return run.has(Feature.MERGES_IN_PLACE)
+                && nodes.stream()
+                        .anyMatch(node ->
+                                node.hasTightMemory()
+                                        || (!faultInjector.everyLinkWorks() && node.awaitsMerge()));
     }
 
     private List<Long> starts() {

@@ -70,19 +70,20 @@ final class TightMemory {
         return run.agenda.micros() >= ballastUntil;
     }
 
+    /// Looks at the nodes whose data no other node covers.
     private void review() {
         run.agenda.in(REVIEW_MICROS, this::review);
-        var leading =
+        var byProgress =
                 nodes.stream()
-                        .max(Comparator.comparingLong(node -> node.published().clock().total()))
-                        .orElseThrow();
-        if (isDone()) {
-            deleteBallast(leading);
-        }
-        var views = new ArrayList<>(List.of(leading.published()));
-        for (var node : nodes) {
+                        .sorted(Comparator.comparingLong(node -> -node.published().clock().total()))
+                        .toList();
+        var views = new ArrayList<View>();
+        for (var node : byProgress) {
             if (views.stream().noneMatch(view -> view.clock().covers(node.published().clock()))) {
                 views.add(node.published());
+                if (isDone()) {
+                    deleteBallast(node);
+                }
             }
         }
         if (views.size() == 1 || ++waited == PATIENCE) {
@@ -92,10 +93,6 @@ final class TightMemory {
     }
 
     private void fit(SimulatedNode node, List<View> views) {
-        if (node.hasNothingAside()
-                && views.stream().allMatch(view -> node.published().clock().covers(view.clock()))) {
-            return;
-        }
         var weight = mergedWeight(views, node.layout());
         var needed = weight + weight / DIFFERENCE + (node.hasNothingAside() ? 0 : GROWTH);
         var limit = node.memory();
@@ -116,7 +113,7 @@ final class TightMemory {
             var objects = Objects.in(layout);
             for (var bucket : view.objects().buckets()) {
                 for (var entry : view.objects().entries(bucket)) {
-                    if (!bucket.equals(BALLAST) && counted.add(entry)) {
+                    if (!isBallast(entry) && counted.add(entry)) {
                         put(objects, entry);
                     }
                 }
@@ -124,6 +121,12 @@ final class TightMemory {
             weight += objects.build().weight() + view.answers().weight();
         }
         return weight;
+    }
+
+    private static boolean isBallast(Objects.Entry<?, ?, ?> entry) {
+        return entry.key().bucket().equals(BALLAST)
+                && entry.state() instanceof StringValue value
+                && value.isAssigned();
     }
 
     private static <S extends Crdt<S, O, E>, O, E> void put(

@@ -51,9 +51,18 @@ final class EachServedInTurn extends Checker {
     /// The replicas whose view shows the hold of a move.
     private final Set<ReplicaId> holding = new HashSet<>();
 
-    /// The latest time at which a hold has kept each request from its first attempt. Afterwards the
-    /// request queues behind the earlier held ones, which may take several steps.
+    /// The latest time at which a hold, a freeze or a check of identity has kept each request from
+    /// its first attempt. Afterwards the request queues behind the earlier held ones, which may
+    /// take several steps.
     private final Map<Long, Long> heldUntil = new HashMap<>();
+
+    /// The latest end of each replica's check of its identity.
+    private final Map<ReplicaId, Long> checkedFrom = new HashMap<>();
+
+    /// The time of the latest step of each replica, and of any.
+    private final Map<ReplicaId, Long> stepped = new HashMap<>();
+
+    private long now;
 
     private final Map<Bytes, Taking> byTaker = new HashMap<>();
     private final Map<Bytes, List<Taking>> byElement = new HashMap<>();
@@ -100,10 +109,15 @@ final class EachServedInTurn extends Checker {
                                 && !unpublished.containsKey(at));
             }
             case Event.LackedRoom(var at) -> lackedRoom.add(at);
+            case Event.Thawed(var at, var micros) -> hold(at, stepped.getOrDefault(at, 0L), micros);
+            case Event.BeganIdentityCheck(var at, var limit) ->
+                    checkedFrom.put(at, now + limit.toMillis() * 1_000);
             case Event.Stepped(var at, var micros, _, _) -> {
+                now = micros;
+                stepped.put(at, micros);
                 lackedRoom.remove(at);
-                if (holding.contains(at)) {
-                    hold(at, micros);
+                if (holding.contains(at) || micros < checkedFrom.getOrDefault(at, 0L)) {
+                    hold(at, micros, micros);
                 }
                 if (showing.getOrDefault(at, false)) {
                     nobodyWaits(at, micros);
@@ -179,9 +193,9 @@ final class EachServedInTurn extends Checker {
                 took);
     }
 
-    private void hold(ReplicaId at, long micros) {
+    private void hold(ReplicaId at, long began, long micros) {
         for (var request : waiting.getOrDefault(at, Map.of()).values()) {
-            if (!hasArrived(request, micros)) {
+            if (!hasArrived(request, began)) {
                 heldUntil.put(request.number(), micros);
             }
         }

@@ -62,6 +62,10 @@ final class P15Failover extends Checker {
                             wait.at(),
                             wait.why());
             case Event.Stopped(var at) -> estimating.remove(at);
+            case Event.RolledBack(var at) -> {
+                forgotten.add(at);
+                owed.remove(at);
+            }
             case Event.Appended(_, var tagged)
                     when tagged.payload() instanceof Transaction.Forgotten(var gone) ->
                     forgotten.add(gone);

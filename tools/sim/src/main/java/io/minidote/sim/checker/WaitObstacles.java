@@ -15,8 +15,8 @@ final class WaitObstacles {
     /// The start of each running replica.
     private final Map<ReplicaId, Long> started = new TreeMap<>();
 
-    /// The latest time at which each replica has dropped updates: without room in its log, or
-    /// before a state transfer ended.
+    /// The latest time at which each replica has dropped updates: without room in its log or
+    /// memory, or before a state transfer ended.
     private final Map<ReplicaId, Long> dropped = new TreeMap<>();
 
     private long now;
@@ -31,6 +31,8 @@ final class WaitObstacles {
                     when tagged.payload() instanceof Transaction.Forgotten ->
                     latestFault = now;
             case Event.LackedRoom(var at) -> dropped.put(at, now);
+            case Event.Measured it when it.status().memory().holdsBackPeers() ->
+                    dropped.put(it.at(), now);
             case Event.Adopted(var at, _) when !at.name().equals(StrongFact.GROUP_NAME) ->
                     dropped.put(at, now);
             case Event.ClockChanged _ -> latestFault = now;
