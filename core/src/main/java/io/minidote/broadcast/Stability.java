@@ -69,6 +69,14 @@ public final class Stability {
                             .or(report::contacts));
         }
 
+        /// The same without the parts that have a later time.
+        Counted upTo(HybridTime horizon) {
+            var isAhead = time.compareTo(horizon) > 0;
+            return isAhead || contacts.isPresent() && contacts.get().time().compareTo(horizon) > 0
+                    ? new Counted(floor, isAhead ? HybridTime.ZERO : time, Optional.empty())
+                    : this;
+        }
+
         private static boolean isAfter(Optional<Contacts> one, Contacts other) {
             return one.isPresent() && one.get().time().compareTo(other.time()) >= 0;
         }
@@ -96,6 +104,8 @@ public final class Stability {
     /// The time that all members have reached by their counted reports.
     private HybridTime time = HybridTime.ZERO;
 
+    private HybridTime horizon = new HybridTime(Long.MAX_VALUE);
+
     /// @param stable what was stable when this replica stopped
     public Stability(VectorClock stable) {
         this.stable = stable;
@@ -108,7 +118,13 @@ public final class Stability {
     /// All events of the members up to this time have been delivered here, and each later one has
     /// seen all stable events. It starts at zero when this replica starts or a member joins.
     public HybridTime time() {
-        return time;
+        return time.compareTo(horizon) > 0 ? HybridTime.ZERO : time;
+    }
+
+    /// Later times come from a wrong clock. They promise nothing, because their sender goes back
+    /// when its clock is corrected.
+    public void ignoreTimesAfter(HybridTime horizon) {
+        this.horizon = horizon;
     }
 
     /// The counted floor of `replica`.
@@ -117,7 +133,7 @@ public final class Stability {
     }
 
     private Counted of(ReplicaId replica) {
-        return counted.getOrDefault(replica, Counted.NOTHING);
+        return counted.getOrDefault(replica, Counted.NOTHING).upTo(horizon);
     }
 
     /// The progress of a group, if its counted reports show that it hears no other member.
@@ -199,7 +215,7 @@ public final class Stability {
 
     private void count(ReplicaId from, Report report) {
         var before = of(from);
-        var now = before.and(report);
+        var now = before.and(report).upTo(horizon);
         counted.put(from, now);
         if (!now.floor().equals(before.floor()) || !now.time().equals(before.time())) {
             hasProgress = true;

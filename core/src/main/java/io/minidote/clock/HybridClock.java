@@ -3,18 +3,22 @@ package io.minidote.clock;
 import java.time.Duration;
 import java.time.Instant;
 
-/// Gives out hybrid times: each later than all it has given and all it has followed. They never go
-/// back: when a clock that was ahead is corrected, they stand nearly still until real time has
-/// caught up.
+/// Gives out hybrid times: each later than all it has given and all it has followed, unless these
+/// are too far ahead of the time of day.
 ///
-/// A remote time too far ahead of the time of day is not followed, so that one wrong clock does not
-/// drag the others with it; it is counted, and the effect that carried it is applied all the same.
+/// Such a remote time is not followed, so that one wrong clock does not drag the others with it; it
+/// is counted, and the effect that carried it is applied all the same. Such an own time is dropped
+/// when the clock is corrected. After a smaller correction, the times stand nearly still until the
+/// time of day has caught up.
 public final class HybridClock {
 
     /// Time that is no further ahead is waited for.
     private static final Duration SOON = Duration.ofSeconds(5);
 
     private final Duration maxDrift;
+
+    /// Later times come from a wrong clock.
+    private HybridTime horizon = new HybridTime(Long.MAX_VALUE);
 
     /// The latest that was given or followed.
     private HybridTime last;
@@ -47,19 +51,32 @@ public final class HybridClock {
         return notFollowed;
     }
 
+    /// The latest time that a right clock can have given, as of the last [#tick].
+    public HybridTime horizon() {
+        return horizon;
+    }
+
+    /// Drops the times of a clock that was ahead, and has been corrected to `now`.
+    public void tick(Instant now) {
+        horizon = HybridTime.at(now.plus(maxDrift).plus(SOON));
+        if (last.compareTo(horizon) > 0) {
+            latest = latest();
+            last = HybridTime.at(now);
+        }
+        if (reached.millis() - now.toEpochMilli() > SOON.toMillis()) {
+            reached = HybridTime.at(now);
+        }
+    }
+
     public HybridTime next(Instant now) {
         last = last.max(reached).next().max(HybridTime.at(now));
         return last;
     }
 
-    /// Each time given from now on is later than this. Should the time before this one be far
-    /// ahead, that was a wrong clock: no event has it, and it is forgotten.
+    /// Each time given from now on is later than this, unless the clock is corrected.
     public void reach(Instant now) {
         latest = latest().max(HybridTime.at(now));
-        reached =
-                reached.instant().isAfter(now.plus(SOON))
-                        ? HybridTime.at(now)
-                        : reached.max(HybridTime.at(now));
+        reached = reached.max(HybridTime.at(now));
     }
 
     public void follow(HybridTime remote, Instant now) {

@@ -72,8 +72,8 @@ public record Expiry(DotFun<Expiry.Life> lives)
     }
 
     /// @param until in milliseconds since 1970, or [#FOREVER]
-    /// @param given the time of its update, as [HybridTime] packs it; [#UNTIMED] if the previous
-    ///   release wrote it
+    /// @param given the time of its update, as [HybridTime] packs it; [#UNTIMED] if the operation
+    ///   has none
     /// @param since the same for the assignment whose time to live this transaction's assignment
     ///   keeps; otherwise equal to `given`
     record Life(Kind kind, long until, long given, long since) implements Weighed {
@@ -151,6 +151,19 @@ public record Expiry(DotFun<Expiry.Life> lives)
                 case Persist() -> new Give(FOREVER, Optional.empty());
                 default -> this;
             };
+        }
+
+        /// The same, unless the string that the issuer sees is newer, because a clock was wrong.
+        /// Rule 1 would ignore that life, but one without a time always counts.
+        ///
+        /// @param time of the transaction at `self`
+        default Operation timed(StringValue string, HybridTime time, ReplicaId self) {
+            var assignment = string.assignment().orElse(null);
+            if (assignment == null) {
+                return timed();
+            }
+            var order = time.compareTo(assignment.value().time());
+            return (order == 0 ? self.compareTo(assignment.replica()) : order) < 0 ? this : timed();
         }
     }
 

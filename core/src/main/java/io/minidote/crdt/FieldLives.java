@@ -53,7 +53,7 @@ public record FieldLives(RecursiveResetMap map) {
         return switch (operation) {
             case Operation.Update(var change)
                     when change.operation() instanceof Expiry.Operation life ->
-                    life(change.field().key(), life, before);
+                    life(change.field().key(), life, before, stamped, self);
             case Operation.Update(var change)
                     when change.operation() instanceof StringValue.Operation update
                             && map.expires() ->
@@ -67,7 +67,12 @@ public record FieldLives(RecursiveResetMap map) {
         };
     }
 
-    private List<Operation> life(Bytes name, Expiry.Operation life, RecursiveResetMap before) {
+    private List<Operation> life(
+            Bytes name,
+            Expiry.Operation life,
+            RecursiveResetMap before,
+            HybridTime stamped,
+            ReplicaId self) {
         if (life.equals(Expiry.Operation.KEEP)) {
             return map.fields().lives(name).lives().isEmpty()
                     ? List.of(say(name, new FieldLives(before).keeping(name)))
@@ -80,7 +85,9 @@ public record FieldLives(RecursiveResetMap map) {
         return List.of(
                 say(
                         name,
-                        writtenAnew ? new Expiry.Operation.Free(Optional.empty()) : life.timed()));
+                        writtenAnew
+                                ? new Expiry.Operation.Free(Optional.empty())
+                                : life.timed(map.fields().string(name), stamped, self)));
     }
 
     private List<Operation> string(
@@ -107,13 +114,12 @@ public record FieldLives(RecursiveResetMap map) {
             return List.of(operation, say(name, keeping(name)));
         }
         var due = map.fields().due(name);
-        return !assigns && due.isPresent() && due.getAsLong() <= told.millis()
-                ? List.of(
-                        operation,
-                        // After a clock was set back, other replicas may have removed it as
-                        // expired.
-                        say(name, new Expiry.Operation.Give(due.getAsLong(), Optional.empty())))
-                : List.of(operation);
+        if (assigns || due.isEmpty() || due.getAsLong() > told.millis()) {
+            return List.of(operation);
+        }
+        // After a clock was set back, other replicas may have removed it as expired.
+        var again = new Expiry.Operation.ExpireAt(due.getAsLong());
+        return List.of(operation, say(name, again.timed(map.fields().string(name), stamped, self)));
     }
 
     private static Operation say(Bytes name, Expiry.Operation life) {

@@ -136,16 +136,26 @@ public final class ExpiryIndex {
     }
 
     /// Passes the keys to `action` that look different to readers at `time` than at `before`,
-    /// because content has expired.
-    void forEachExpired(
+    /// because content has expired. After the correction of a clock, `time` is the earlier one.
+    void forEachChanged(
             HybridTime before,
             HybridTime time,
             BaseState state,
             BiConsumer<Location, Slot> action) {
-        var withFields = new LinkedHashSet<>(hiddenBy(time.millis()));
+        var from = Math.min(before.millis(), time.millis());
+        var upTo = Math.max(before.millis(), time.millis());
+        if (time.millis() < before.millis()) {
+            keys.resumeIfAnyAfter(from);
+            maps.resumeIfAnyAfter(from);
+        }
+        var withFields =
+                new LinkedHashSet<>(
+                        from < hidden
+                                ? maps.withDeferred(LEFT_OVER, upTo, Integer.MAX_VALUE, _ -> true)
+                                : hiddenBy(upTo));
         keys.forEachBetween(
-                before.millis(),
-                time.millis(),
+                from,
+                upTo,
                 (location, slot) -> {
                     if (slot.fieldsLive()) {
                         withFields.remove(location);

@@ -274,7 +274,11 @@ final class ExpiryRules {
             return Prepared.nothing(); // nearly always
         }
         return keys.change(
-                key, Expiry.TYPE, keeps ? keeping(key) : isUpgraded ? life.timed() : life);
+                key, Expiry.TYPE, keeps ? keeping(key) : isUpgraded ? timed(key, life) : life);
+    }
+
+    private Expiry.Operation timed(OpenKey key, Expiry.Operation life) {
+        return life.timed(key.view(StringValue.TYPE), keys.start().time(), self());
     }
 
     private void say(OpenKey key, Expiry.Operation life) {
@@ -371,7 +375,7 @@ final class ExpiryRules {
     private void renewLife(OpenKey key) {
         var due = (key.newest.lives() ? key.newest : key.seen).deadline();
         if (due > time.millis() && due <= told.millis()) {
-            say(key, new Expiry.Operation.Give(due, Optional.empty()));
+            say(key, timed(key, new Expiry.Operation.ExpireAt(due)));
         }
     }
 

@@ -153,6 +153,13 @@ public final class KeyExpiryIndex {
         deferredUntil.clear();
     }
 
+    /// Resumes all keys if one of them has not expired by `millis`.
+    void resumeIfAnyAfter(long millis) {
+        if (deferred.ceiling(millis + 1) != Long.MAX_VALUE) {
+            resume();
+        }
+    }
+
     /// Resumes the keys that were deferred until `millis` or earlier.
     public void resumeUpTo(long millis) {
         deferredUntil.drain(

@@ -616,17 +616,23 @@ public final class WorkingState implements BaseState {
         return answers != before;
     }
 
-    /// Updates the number of keys that have not expired at a time.
+    /// Updates the number of keys that have not expired at a time, unless that is an earlier one.
     private void count(HybridTime time) {
         if (!expiryIndex.isEmpty() && time.compareTo(objects.counted()) > 0) {
-            objects.countAt(
-                    time,
-                    action -> expiryIndex.forEachExpired(objects.counted(), time, this, action));
+            recount(time);
         }
+    }
+
+    private void recount(HybridTime time) {
+        objects.countAt(
+                time, action -> expiryIndex.forEachChanged(objects.counted(), time, this, action));
     }
 
     /// @param stable the clock of the last [#stabilize]
     public View view(VectorClock clock, VectorClock stable, HybridTime time) {
+        if (time.millis() < objects.counted().millis()) { // the clock was corrected
+            recount(time);
+        }
         count(time);
         return new View(
                 clock,

@@ -41,6 +41,8 @@ final class EntryDraft {
     /// An entry of this length takes no further call.
     private static final int ENOUGH_BYTES = 256 << 10;
 
+    private static final int ONLY_LEADER_REMOVES = 5;
+
     /// The length of the progress of one node and of the frame around its answers, at most.
     private static final int ASKER_BYTES = 200;
 
@@ -176,11 +178,14 @@ final class EntryDraft {
 
     private Stamp stamp() {
         var first = new Dot(group, head.counter() + 1);
+        var time = host.nextTime().max(groupTime);
+        // Members below this level remove strong keys by the latest time of the group.
+        var goesBack = host.isFarAhead(head.time()) && host.state().level() >= ONLY_LEADER_REMOVES;
         return new Stamp(
                 first,
                 first,
                 after.with(group, head.counter()),
-                host.nextTime().max(head.time().next()).max(groupTime));
+                goesBack ? time : time.max(head.time().next()));
     }
 
     private @Nullable Object commit(

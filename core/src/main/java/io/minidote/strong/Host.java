@@ -122,6 +122,11 @@ public final class Host {
         return context.expiryTime();
     }
 
+    /// Whether a time comes from a clock that was far ahead.
+    boolean isFarAhead(HybridTime time) {
+        return time.compareTo(context.hybridClock.horizon()) > 0;
+    }
+
     /// The time of day at a member, as far as it is known here and close to the cluster's time.
     Instant clock(ReplicaId member) {
         return context.machineClocks.at(member);

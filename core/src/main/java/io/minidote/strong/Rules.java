@@ -121,11 +121,10 @@ public final class Rules {
             }
             var head = host.head(group);
             var clock = head.after().with(group, head.counter());
+            // The group may stay idle, so a time from a wrong clock must not stop the expiry.
+            var time = host.isFarAhead(head.time()) ? host.expiryTime() : GroupTime.passed(head);
             host.stability()
-                    .report(
-                            group,
-                            new Stability.Report(clock, clock, GroupTime.passed(head)),
-                            host.delivered());
+                    .report(group, new Stability.Report(clock, clock, time), host.delivered());
         }
         var writers = new ArrayList<>(members);
         writers.add(group);

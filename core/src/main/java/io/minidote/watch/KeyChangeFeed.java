@@ -54,6 +54,9 @@ public final class KeyChangeFeed {
     /// The time up to which expiries are reported.
     private HybridTime reported = HybridTime.ZERO;
 
+    /// The time of the newest view.
+    private HybridTime newest = HybridTime.ZERO;
+
     /// Changes that are not published yet.
     private final Deque<Step> coming = new ArrayDeque<>();
 
@@ -217,8 +220,12 @@ public final class KeyChangeFeed {
     /// A view with this time was made, so keys and fields may have expired.
     public void passes(HybridTime time) {
         if (wanted) {
-            add(view -> view.time().compareTo(time) >= 0, expiredUpTo(time));
+            // After the correction of a clock, no published view may ever have this time.
+            add(
+                    view -> view.time().compareTo(time) >= 0 || newest.compareTo(time) < 0,
+                    expiredUpTo(time));
         }
+        newest = time;
         reported = time;
     }
 

@@ -54,9 +54,19 @@ class HybridClockTest {
     }
 
     @Test
+    void anOwnTimeIsDroppedOnlyIfItIsTooFarAhead() {
+        var wrong = clock.next(NOON.plusSeconds(600));
+        clock.tick(NOON.plusSeconds(540));
+        assertThat(clock.next(NOON.plusSeconds(540))).isGreaterThan(wrong);
+        clock.tick(NOON);
+        assertThat(clock.next(NOON).instant()).isEqualTo(NOON);
+        assertThat(clock.latest()).isGreaterThan(wrong);
+    }
+
+    @Test
     void aWrongTimeThatNoEventHasIsForgotten() {
         clock.reach(NOON.plusSeconds(600));
-        clock.reach(NOON);
+        clock.tick(NOON);
         assertThat(clock.next(NOON).instant()).isEqualTo(NOON);
         clock.reach(NOON.plusSeconds(1));
         assertThat(clock.next(NOON)).isGreaterThan(HybridTime.at(NOON.plusSeconds(1)));

@@ -12,6 +12,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.execution.Expired;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Change;
+import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.state.Location;
 import java.time.Duration;
@@ -114,6 +115,19 @@ class StrongExpiryTest extends StrongScenario {
         assertEquals("true", renewed.get());
         assertEquals("false", run(b, acquire("second", 2_000)));
         assertEquals(Bytes.of("first"), c.value(LOCK.string()));
+    }
+
+    @Test
+    void theGroupReturnsToTheRightTimeAfterClocksWereFarAhead() {
+        for (var ahead : List.of(Duration.ofHours(1), Duration.ZERO)) {
+            cluster.machines.values().forEach(machine -> machine.ahead = ahead);
+            pass(8_000);
+            run(a, count("s:count"));
+        }
+        a.step(new Input.Capture());
+        for (var head : a.saved.heads().values()) {
+            assertFalse(head.time().instant().isAfter(cluster.now), head::toString);
+        }
     }
 
     /// The strong keys fill more than one search, ahead of the causal key.

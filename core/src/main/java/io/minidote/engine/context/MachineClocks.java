@@ -22,6 +22,8 @@ import java.util.function.Predicate;
 /// on, or use the earlier clock if there was none. So the time to live of a key is the same at
 /// both, and no key expires too early.
 ///
+/// The clock of a silent peer does not count: it may have been corrected meanwhile.
+///
 /// A clock is kept as its difference to the steady time, which never jumps. A slow message makes
 /// the sender's clock look late, so the message with the latest clock counts among the recent ones.
 ///
@@ -36,9 +38,14 @@ public final class MachineClocks {
     /// Time for which the message with the latest clock of a peer counts.
     private static final Duration BEST_FOR = Duration.ofSeconds(5);
 
-    /// Time for which earlier reports of peers still count after a jump of this machine's clock:
-    /// the machine may have slept.
-    private static final Duration RECONSIDER = Duration.ofSeconds(10);
+    /// Time without a report after which a peer is silent.
+    private static final Duration SILENT_AFTER = Duration.ofSeconds(5);
+
+    private static final Duration SEARCH_EVERY = Duration.ofMillis(500);
+
+    /// A longer time between two ticks means that this replica was frozen. Reports then have the
+    /// same time to arrive.
+    private static final Duration FROZEN = Duration.ofSeconds(3);
 
     /// Time for which reports must show the same late clock to confirm it.
     private static final Duration CONFIRM_FOR = Duration.ofSeconds(2);
@@ -65,11 +72,14 @@ public final class MachineClocks {
     private final Map<ReplicaId, Heard> peers = new TreeMap<>();
     private final Map<ReplicaId, Late> late = new TreeMap<>();
 
+    /// The last clocks of silent peers. They only tell whether the next report is late.
+    private final Map<ReplicaId, Heard> silent = new TreeMap<>();
+
     private Instant steadyTime = Instant.EPOCH;
     private Instant clock;
 
-    /// When this machine's clock last jumped; nothing once the peers have been reconsidered.
-    private Optional<Instant> jumped = Optional.empty();
+    /// The time of the next search for silent peers.
+    private Instant nextSearch = Instant.EPOCH;
 
     /// How far the cluster's time is ahead of the steady time.
     private Duration ahead;
@@ -94,18 +104,15 @@ public final class MachineClocks {
     /// @param clock the time of day as this machine has it
     /// @param steadyTime a time that never jumps
     void tick(Instant clock, Instant steadyTime) {
-        var before = Duration.between(this.steadyTime, this.clock);
-        var jump = Duration.between(steadyTime, clock).minus(before);
-        if (isFar(jump)) {
-            jumped = Optional.of(steadyTime);
+        if (steadyTime.isAfter(this.steadyTime.plus(FROZEN))) {
+            nextSearch = steadyTime.plus(FROZEN);
         }
         this.clock = clock;
         this.steadyTime = steadyTime;
-        jumped.filter(then -> !steadyTime.isBefore(then.plus(RECONSIDER)))
-                .ifPresent(then -> {
-                    peers.values().removeIf(heard -> heard.last().isBefore(then));
-                    jumped = Optional.empty();
-                });
+        if (!steadyTime.isBefore(nextSearch)) {
+            nextSearch = steadyTime.plus(SEARCH_EVERY);
+            dropSilent();
+        }
         ahead = own();
         if (isFar(ahead.minus(earliest)) || isFar(latest.minus(ahead))) {
             var all = withOwn(peers.values().stream().map(Heard::ahead).toList());
@@ -115,6 +122,19 @@ public final class MachineClocks {
         }
         if (isCompared()) {
             agreed = Optional.of(ahead);
+        }
+    }
+
+    /// A replica that is left with its own clock gives up an agreed time that contradicts it.
+    private void dropSilent() {
+        var since = steadyTime.minus(SILENT_AFTER);
+        peers.forEach((peer, heard) -> {
+            if (heard.last().isBefore(since)) {
+                silent.put(peer, heard);
+            }
+        });
+        if (peers.keySet().removeIf(silent::containsKey) && peers.isEmpty()) {
+            agreed = agreed.filter(time -> !isFar(time.minus(own())));
         }
     }
 
@@ -172,7 +192,7 @@ public final class MachineClocks {
         var agreed = theirs.agreed().map(time -> Duration.between(steadyTime, time));
         earliest = ahead.compareTo(earliest) < 0 ? ahead : earliest;
         latest = ahead.compareTo(latest) > 0 ? ahead : latest;
-        var known = peers.get(from);
+        var known = peers.containsKey(from) ? peers.get(from) : silent.remove(from);
         // A clock that is corrected to the time of this machine needs no confirmation.
         var expected =
                 known != null && known.isConfirmed() && known.ahead().compareTo(own()) < 0
@@ -211,6 +231,7 @@ public final class MachineClocks {
     void retain(Predicate<ReplicaId> members) {
         peers.keySet().removeIf(members.negate());
         late.keySet().removeIf(members.negate());
+        silent.keySet().removeIf(members.negate());
     }
 
     /// The cluster's time of day.

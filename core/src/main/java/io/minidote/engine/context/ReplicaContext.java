@@ -392,6 +392,9 @@ public final class ReplicaContext {
             machineClocks.retain(timed::contains);
         }
         machineClocks.tick(tick.clock(), steadyTime);
+        var timeOfDay = machineClocks.now();
+        hybridClock.tick(timeOfDay);
+        stability.ignoreTimesAfter(hybridClock.horizon());
     }
 
     /// The time that decides which keys have expired. It is the hybrid time as long as that is
