@@ -124,6 +124,9 @@ module io.minidote.core {
             io.minidote.sim;
     exports io.minidote.transfer to
             io.minidote.storage;
+    exports io.minidote.turn to
+            io.minidote.node,
+            io.minidote.sim;
     exports io.minidote.watch to
             io.minidote.node,
             io.minidote.search;

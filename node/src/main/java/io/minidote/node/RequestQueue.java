@@ -5,7 +5,7 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
-import io.minidote.runtime.PendingCall;
+import io.minidote.turn.PendingCall;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -16,6 +16,8 @@ import io.minidote.shard.Slots;
 import io.minidote.state.StoredIndex;
 import io.minidote.state.View;
 import io.minidote.transaction.Announcement;
+import io.minidote.turn.Mail;
+import io.minidote.turn.PendingCall;
 import io.minidote.watch.ViewChanges;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -164,10 +166,10 @@ public final class ClientGateway {
     }
 
     /// Forgets the added requests that return to the mailbox.
-    void withdraw(List<Mailbox.Mail> mails) {
+    void withdraw(List<Mail> mails) {
         var calls = new HashSet<CallId>();
         for (var mail : mails) {
-            if (mail instanceof Mailbox.Mail.Request request) {
+            if (mail instanceof Mail.Request request) {
                 calls.add(request.input().id());
             }
         }

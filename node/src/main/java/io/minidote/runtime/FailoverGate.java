@@ -9,6 +9,7 @@ import io.minidote.replica.Failover;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.turn.PendingCall;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

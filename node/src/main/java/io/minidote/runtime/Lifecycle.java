@@ -8,6 +8,8 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.SavedState;
 import io.minidote.storage.StateFiles;
+import io.minidote.turn.Mail;
+import io.minidote.turn.PendingCall;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -206,7 +208,7 @@ final class Lifecycle {
     /// Answers all waiting callers.
     private void answerAll(Response response) {
         for (var mail : mailbox.drain()) {
-            if (mail instanceof Mailbox.Mail.Request(var request, _, _)
+            if (mail instanceof Mail.Request(var request, _, _)
                     && request.id() instanceof PendingCall call) {
                 gateway.add(call);
             }

@@ -6,7 +6,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.link.ConsumerLock;
 import io.minidote.link.Priority;
 import io.minidote.replica.Input;
-import java.time.Duration;
+import io.minidote.turn.Mail;
+import io.minidote.turn.RequestLine;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -21,46 +22,6 @@ import java.util.TreeMap;
 /// displaces other peers, and producers never wait. The node's own messages are bounded by their
 /// producers.
 public final class Mailbox {
-
-    sealed interface Mail {
-        /// Whether it keeps its place among the requests of a client.
-        default boolean isOfClient() {
-            return this instanceof Request || this instanceof Event(_, Input.GiveUp _);
-        }
-
-        /// Whether it keeps its place among the messages.
-        default boolean isOfPeer() {
-            return this instanceof Message
-                    || this instanceof Event(_, var input)
-                            && (input instanceof Input.Connected
-                                    || input instanceof Input.Disconnected);
-        }
-
-        /// @param count how many requests it contains
-        /// @param isBrief whether each of them is done in microseconds
-        record Request(Input.Request input, int count, boolean isBrief) implements Mail {}
-
-        /// @param at when it came, by [System#nanoTime]
-        /// @param canWait whether it needs no turn of its own
-        record Message(Input.Received input, int bytes, long at, boolean canWait) implements Mail {
-            /// The message as its sender would send it now: meanwhile its clock has gone on.
-            Input.Received now() {
-                var envelope = input.envelope();
-                return envelope.message() instanceof PeerMessage.TimeOfDay time
-                        ? new Input.Received(
-                                new Envelope(
-                                        envelope.from(),
-                                        envelope.cluster(),
-                                        time.after(Duration.ofNanos(System.nanoTime() - at))))
-                        : input;
-            }
-        }
-
-        /// An input from the node itself.
-        ///
-        /// @param incarnation the number of the incarnation that the input is for
-        record Event(int incarnation, Input input) implements Mail {}
-    }
 
     /// After this number of requests the consumer is woken: it begins while the rest are read.
     private static final int ENOUGH = 256;

@@ -2,6 +2,7 @@ package io.minidote.runtime;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.replica.Input;
+import io.minidote.turn.Mail;
 import java.time.Duration;
 import java.util.List;
 
@@ -103,15 +104,15 @@ final class Pacing {
     }
 
     /// Counts a turn.
-    void count(long began, long ended, List<Mailbox.Mail> mails) {
+    void count(long began, long ended, List<Mail> mails) {
         var before = requests;
         for (var mail : mails) {
             if (isAwaited(mail)) {
                 hurry(ended);
             }
-            if (mail instanceof Mailbox.Mail.Request) {
+            if (mail instanceof Mail.Request) {
                 requests++;
-            } else if (mail instanceof Mailbox.Mail.Message message) {
+            } else if (mail instanceof Mail.Message message) {
                 transactionsOfPeers += transactions(message.input().envelope().message());
             }
         }
@@ -126,10 +127,9 @@ final class Pacing {
         sharedUntil = isSteady && ended - urgentUntil >= 0 ? began + shareNanos : began;
     }
 
-    private static boolean isAwaited(Mailbox.Mail mail) {
-        return mail instanceof Mailbox.Mail.Request request
-                        && request.input() instanceof Input.Strong
-                || mail instanceof Mailbox.Mail.Message message
+    private static boolean isAwaited(Mail mail) {
+        return mail instanceof Mail.Request request && request.input() instanceof Input.Strong
+                || mail instanceof Mail.Message message
                         && isAwaited(message.input().envelope().message());
     }
 

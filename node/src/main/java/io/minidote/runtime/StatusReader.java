@@ -7,6 +7,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
 import io.minidote.replica.Status;
+import io.minidote.turn.PendingCall;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -16,6 +16,9 @@ import io.minidote.replica.Status;
 import io.minidote.replica.StepLimit;
 import io.minidote.replica.WatchEvent;
 import io.minidote.state.View;
+import io.minidote.turn.Mail;
+import io.minidote.turn.PendingCall;
+import io.minidote.turn.TurnLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -183,12 +186,12 @@ final class Turns {
         }
     }
 
-    void turn(long room, List<Mailbox.Mail> mails) throws IOException {
+    void turn(long room, List<Mail> mails) throws IOException {
         takeOrContain(room, mails);
         reloadIfEnded();
     }
 
-    private void takeOrContain(long room, List<Mailbox.Mail> mails) throws IOException {
+    private void takeOrContain(long room, List<Mail> mails) throws IOException {
         try {
             take(room, mails);
         } catch (UpdateFailed failed) {
@@ -196,7 +199,7 @@ final class Turns {
         }
     }
 
-    private void take(long room, List<Mailbox.Mail> mails) throws IOException {
+    private void take(long room, List<Mail> mails) throws IOException {
         var began = System.nanoTime();
         var now = node.clock.now();
         var inputs = new ArrayList<Input>(mails.size() + 4);
@@ -289,19 +292,18 @@ final class Turns {
     }
 
     /// Adds the inputs for the replica, and returns the mail of each.
-    private List<Mailbox.Mail> addInputs(List<Mailbox.Mail> mails, List<Input> inputs)
-            throws IOException {
-        var offered = new ArrayList<Mailbox.Mail>(mails.size());
+    private List<Mail> addInputs(List<Mail> mails, List<Input> inputs) throws IOException {
+        var offered = new ArrayList<Mail>(mails.size());
         for (var mail : mails) {
             var input =
                     switch (mail) {
-                        case Mailbox.Mail.Request request -> admit(request.input());
-                        case Mailbox.Mail.Message message ->
+                        case Mail.Request request -> admit(request.input());
+                        case Mail.Message message ->
                                 node.strong.receive(message.input().envelope())
                                         ? null
-                                        : message.now();
+                                        : message.asOf(System.nanoTime());
                         // A request that is given up may have reached a later incarnation.
-                        case Mailbox.Mail.Event(var number, var event) ->
+                        case Mail.Event(var number, var event) ->
                                 number == node.incarnation().number() || mail.isOfClient()
                                         ? event
                                         : null;
@@ -616,7 +618,7 @@ final class Turns {
         var call = new PendingCall(_ -> {});
         turn(
                 node.writer.room(),
-                List.of(new Mailbox.Mail.Request(new Input.Drain(call, deadline), 1, false)));
+                List.of(new Mail.Request(new Input.Drain(call, deadline), 1, false)));
         while (!call.isAnswered()) {
             var _ = node.mailbox.await(DRAIN_TICK.toNanos());
             turn();

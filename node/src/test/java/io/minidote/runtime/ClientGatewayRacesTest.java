@@ -14,6 +14,8 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.state.SavedState;
+import io.minidote.turn.Mail;
+import io.minidote.turn.PendingCall;
 import io.minidote.watch.ViewChanges;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -111,7 +113,7 @@ class ClientGatewayRacesTest {
             }
             var inputs = new ArrayList<Input>();
             for (var mail : mailbox.take(100, 0)) {
-                if (mail instanceof Mailbox.Mail.Request(var request, _, _)) {
+                if (mail instanceof Mail.Request(var request, _, _)) {
                     inputs.add(request);
                 }
             }

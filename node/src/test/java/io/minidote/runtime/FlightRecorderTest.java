@@ -7,6 +7,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Input;
+import io.minidote.turn.PendingCall;
 import java.io.IOException;
 import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;

@@ -10,6 +10,7 @@ import io.minidote.link.ConsumerLock;
 import io.minidote.races.Interleavings;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
+import io.minidote.turn.Mail;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -56,7 +57,7 @@ class MailboxRacesTest {
                 var next = new int[THREADS];
                 for (var left = THREADS * EACH; left > 0; ) {
                     for (var mail : await(mailbox)) {
-                        if (mail instanceof Mailbox.Mail.Request(var input, _, _)
+                        if (mail instanceof Mail.Request(var input, _, _)
                                 && input.id() instanceof Ticket(var thread, var serial)) {
                             assertThat(serial).isEqualTo(next[thread]++);
                             left--;
@@ -111,27 +112,21 @@ class MailboxRacesTest {
         }
 
         @Operation(nonParallelGroup = "the one who takes")
-        public List<Mailbox.Mail> take() {
+        public List<Mail> take() {
             return withoutTimes(mailbox.take(2, 60));
         }
 
         @Operation(nonParallelGroup = "the one who takes")
-        public List<Mailbox.Mail> drain() {
+        public List<Mail> drain() {
             return withoutTimes(mailbox.drain());
         }
 
         /// The time of arrival differs between two executions of the same calls.
-        private static List<Mailbox.Mail> withoutTimes(List<Mailbox.Mail> mails) {
+        private static List<Mail> withoutTimes(List<Mail> mails) {
             return mails.stream()
                     .map(mail ->
-                            mail
-                                            instanceof
-                                            Mailbox.Mail.Message(
-                                                    var input,
-                                                    var bytes,
-                                                    _,
-                                                    var canWait)
-                                    ? new Mailbox.Mail.Message(input, bytes, 0, canWait)
+                            mail instanceof Mail.Message(var input, var bytes, _, var canWait)
+                                    ? new Mail.Message(input, bytes, 0, canWait)
                                     : mail)
                     .toList();
         }
@@ -221,7 +216,7 @@ class MailboxRacesTest {
         });
     }
 
-    private static List<Mailbox.Mail> await(Mailbox mailbox) throws InterruptedException {
+    private static List<Mail> await(Mailbox mailbox) throws InterruptedException {
         mailbox.await(AN_HOUR);
         return mailbox.take(2, MOST_BYTES);
     }

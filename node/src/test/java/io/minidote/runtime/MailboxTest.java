@@ -13,6 +13,7 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
+import io.minidote.turn.Mail;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -109,8 +110,8 @@ class MailboxTest {
     @Test
     void theClockOfAPeerGoesOnWhileItsMessageWaits() {
         var before = System.nanoTime() - 2_000_000;
-        var message = new Mailbox.Mail.Message(timeOfDay(NOON), 1, before, true);
-        assertThat(message.now().envelope().message())
+        var message = new Mail.Message(timeOfDay(NOON), 1, before, true);
+        assertThat(message.asOf(System.nanoTime()).envelope().message())
                 .isInstanceOfSatisfying(
                         PeerMessage.TimeOfDay.class,
                         time -> assertThat(time.clock()).isAfterOrEqualTo(NOON.plusMillis(2)));
@@ -174,11 +175,11 @@ class MailboxTest {
         return mailbox.take(100, KIB + 1).stream().map(MailboxTest::name).toList();
     }
 
-    private static String name(Mailbox.Mail mail) {
+    private static String name(Mail mail) {
         return switch (mail) {
-            case Mailbox.Mail.Message message -> message.input().envelope().from().name();
-            case Mailbox.Mail.Request _ -> "request";
-            case Mailbox.Mail.Event(_, var input) -> input.getClass().getSimpleName();
+            case Mail.Message message -> message.input().envelope().from().name();
+            case Mail.Request _ -> "request";
+            case Mail.Event(_, var input) -> input.getClass().getSimpleName();
         };
     }
 
@@ -199,7 +200,7 @@ class MailboxTest {
 
         var first = large.take(100, KIB);
         assertThat(first).map(MailboxTest::name).containsExactly("busy", "other");
-        assertThat(((Mailbox.Mail.Message) first.getFirst()).input()).isEqualTo(raft);
+        assertThat(((Mail.Message) first.getFirst()).input()).isEqualTo(raft);
         assertThat(large.drain()).map(MailboxTest::name).endsWith("busy", "Connected", "new");
         assertThat(large.dropped()).isZero();
     }
@@ -219,7 +220,7 @@ class MailboxTest {
 
         var parts = new ArrayList<PeerMessage>();
         for (var mail : mailbox.drain()) {
-            parts.add(((Mailbox.Mail.Message) mail).input().envelope().message());
+            parts.add(((Mail.Message) mail).input().envelope().message());
         }
         assertThat(parts)
                 .containsExactly(

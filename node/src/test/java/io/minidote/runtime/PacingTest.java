@@ -10,6 +10,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
+import io.minidote.turn.Mail;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -19,8 +20,8 @@ import org.junit.jupiter.api.Test;
 class PacingTest {
     private static final long MILLI = 1_000_000;
     private static final ReplicaId PEER = new ReplicaId("b", 1);
-    private static final Mailbox.Mail REQUEST =
-            new Mailbox.Mail.Request(new Input.Inspect(new CallId() {}), 1, true);
+    private static final Mail REQUEST =
+            new Mail.Request(new Input.Inspect(new CallId() {}), 1, true);
     private static final PeerMessage UPDATES =
             new PeerMessage.Updates(
                     PEER, List.of(new Frame(new Dot(PEER, 1), 1, Bytes.EMPTY)), false);
@@ -33,8 +34,7 @@ class PacingTest {
     private void turns(long every, long duration, int requests, PeerMessage message) {
         var mails = new ArrayList<>(Collections.nCopies(requests, REQUEST));
         mails.add(
-                new Mailbox.Mail.Message(
-                        new Input.Received(new Envelope(PEER, 1, message)), 1, 0, false));
+                new Mail.Message(new Input.Received(new Envelope(PEER, 1, message)), 1, 0, false));
         for (var until = now + 200 * MILLI; now < until; ) {
             now += every;
             pacing.count(now - duration, now, mails);

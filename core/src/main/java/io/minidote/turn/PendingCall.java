@@ -1,4 +1,4 @@
-package io.minidote.runtime;
+package io.minidote.turn;
 
 import io.minidote.replica.CallId;
 import io.minidote.replica.ClientCallback;
@@ -14,8 +14,8 @@ public final class PendingCall implements CallId {
     /// See [ClientCallback].
     final Object client;
 
-    /// Its neighbours in the list of waiting requests that [ClientGateway] keeps; itself if it is
-    /// not in the list.
+    /// Its neighbours in the list of waiting requests that the node keeps; itself if it is not in
+    /// the list.
     private PendingCall previous = this;
 
     private PendingCall next = this;
@@ -28,7 +28,7 @@ public final class PendingCall implements CallId {
     /// Whether it may wait until another client writes something.
     private final boolean blocks;
 
-    /// Its begin by [System#nanoTime]; 0 if its duration is not measured.
+    /// Its begin in nanoseconds; 0 if its duration is not measured.
     private final long began;
 
     public PendingCall(Consumer<Response> answer) {
@@ -36,7 +36,7 @@ public final class PendingCall implements CallId {
     }
 
     /// @param bytes the memory that it holds until it is answered
-    /// @param began by [System#nanoTime]; 0 if its duration is not measured
+    /// @param began in nanoseconds; 0 if its duration is not measured
     public PendingCall(Consumer<Response> answer, long bytes, long began) {
         this(answer, bytes, began, false);
     }
@@ -69,21 +69,21 @@ public final class PendingCall implements CallId {
     /// the budget for updates, which that client needs.
     ///
     /// @return the bytes to give back
-    long releaseBlocked() {
+    public long releaseBlocked() {
         var taken = blocks ? bytes : 0;
         bytes -= taken;
         return taken;
     }
 
-    long began() {
+    public long began() {
         return began;
     }
 
-    boolean isAnswered() {
+    public boolean isAnswered() {
         return isAnswered;
     }
 
-    void answer(Response response) {
+    public void answer(Response response) {
         isAnswered = true;
         answer.accept(response);
     }
@@ -91,14 +91,14 @@ public final class PendingCall implements CallId {
     /// Adds it at the end of a list.
     ///
     /// @param head stands before the first and behind the last
-    void join(PendingCall head) {
+    public void join(PendingCall head) {
         previous = head.previous;
         next = head;
         previous.next = this;
         head.previous = this;
     }
 
-    void leaveList() {
+    public void leaveList() {
         previous.next = next;
         next.previous = previous;
         previous = this;
@@ -106,7 +106,7 @@ public final class PendingCall implements CallId {
     }
 
     /// Of the head: the first of its list, or the head itself if the list is empty.
-    PendingCall first() {
+    public PendingCall first() {
         return next;
     }
 }

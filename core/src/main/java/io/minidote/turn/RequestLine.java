@@ -1,7 +1,6 @@
-package io.minidote.runtime;
+package io.minidote.turn;
 
 import io.minidote.replica.Input;
-import io.minidote.runtime.Mailbox.Mail;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -10,12 +9,12 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 
-/// The mail of clients in the [Mailbox], whose lock guards it.
+/// The queued mail of clients. It is not thread-safe.
 ///
 /// If a turn leaves requests, the clients that it has served move behind all others. The mail of
 /// one client keeps its order. Later mail never passes an [Input.GiveUp], nor the requests of its
 /// client before it: the later mail may come from the same program, which has connected again.
-final class RequestLine {
+public final class RequestLine {
     /// This number of brief requests counts as one other input.
     private static final int BRIEF_FOR_ONE = 8;
 
@@ -40,33 +39,33 @@ final class RequestLine {
     private int taken;
 
     /// The clients that move to the end before the next take.
-    private Set<Object> served = Set.of();
+    private Set<Object> served = Collections.emptySet();
 
     /// @param limit `limit.queue`
-    RequestLine(int limit) {
+    public RequestLine(int limit) {
         this.limit = limit;
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return mails.isEmpty();
     }
 
-    boolean isBrief() {
+    public boolean isBrief() {
         return lasting == 0;
     }
 
-    int requests() {
+    public int requests() {
         return requests;
     }
 
     /// The requests of the running turn count, because it may return them.
-    boolean isCrowded() {
+    public boolean isCrowded() {
         return requests + taken > limit - limit / 4;
     }
 
     /// Updates leave an eighth of the room to questions, so that a busy node can still report its
     /// status.
-    boolean hasRoom(Input.Request request) {
+    public boolean hasRoom(Input.Request request) {
         return isUpdate(request)
                 ? requests < limit - limit / 8
                 : requests < limit || questions < limit / 8;
@@ -79,13 +78,13 @@ final class RequestLine {
                 || request instanceof Input.Strong;
     }
 
-    void add(Mail mail) {
+    public void add(Mail mail) {
         mails.add(mail);
         count(mail, 1);
     }
 
     /// Returns a mail of the latest take to the front.
-    void putBack(Mail mail) {
+    public void putBack(Mail mail) {
         mails.addFirst(mail);
         count(mail, 1);
         taken = 0;
@@ -104,7 +103,7 @@ final class RequestLine {
     /// Adds the next mails to `turn`, and returns the number of their requests.
     ///
     /// @param most their maximum; of brief requests and those in batches eight times as many
-    int take(int most, List<Mail> turn) {
+    public int take(int most, List<Mail> turn) {
         if (!served.isEmpty()) {
             rotate();
         }
@@ -126,7 +125,7 @@ final class RequestLine {
         return taken;
     }
 
-    void noteServed(List<Mail> turn) {
+    public void noteServed(List<Mail> turn) {
         if (!mails.isEmpty()) {
             served = Collections.newSetFromMap(new IdentityHashMap<>());
             turn.stream().filter(Mail::isOfClient).forEach(mail -> served.add(client(mail)));
@@ -164,7 +163,7 @@ final class RequestLine {
         passing.forEach(ahead::addFirst);
         ahead.addAll(behind);
         mails = ahead;
-        served = Set.of();
+        served = Collections.emptySet();
     }
 
     private static Object client(Mail mail) {

@@ -1,8 +1,7 @@
-package io.minidote.runtime;
+package io.minidote.turn;
 
 import io.minidote.replica.Input;
 import io.minidote.replica.StepLimit;
-import io.minidote.runtime.Mailbox.Mail;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -13,15 +12,15 @@ import org.jspecify.annotations.Nullable;
 /// The time is measured, because the size of a request says little about its work. The messages of
 /// peers come first, and then the requests. Each kind has its own time, so neither starves.
 /// Transactions that have waited for others and calls on strong keys have their own times, too.
-final class TurnLimit implements StepLimit {
-    static final long LEAST_NANOS = 20_000_000;
+public final class TurnLimit implements StepLimit {
+    public static final long LEAST_NANOS = 20_000_000;
     private static final long MOST_NANOS = 50_000_000;
 
     /// Requests get the time of this number of syncs, so that a slow disk keeps its throughput.
     private static final int SYNCS = 8;
 
     /// Messages get this multiple of the time of requests: they carry the writes of several nodes.
-    static final int FOR_PEERS = 3;
+    public static final int FOR_PEERS = 3;
 
     /// Calls on strong keys get more time, because each of their entries costs a round trip.
     private static final long STRONG_NANOS = 200_000_000;
@@ -58,16 +57,16 @@ final class TurnLimit implements StepLimit {
     private boolean hasMail = true;
 
     /// The mail that the replica has handled, and the mail that returns to the mailbox.
-    final List<Mail> handled;
+    public final List<Mail> handled;
 
-    final List<Mail> left = new ArrayList<>(0);
+    public final List<Mail> left = new ArrayList<>(0);
 
     private Input.@Nullable Request latest;
 
     /// @param mails one for each input of the step from `offset` on
     /// @param syncNanos the usual wait of a turn for the disk
     /// @param clock gives nanoseconds
-    TurnLimit(List<Mail> mails, int offset, long syncNanos, LongSupplier clock) {
+    public TurnLimit(List<Mail> mails, int offset, long syncNanos, LongSupplier clock) {
         this.mails = mails;
         this.offset = offset;
         this.clock = clock;
@@ -127,13 +126,13 @@ final class TurnLimit implements StepLimit {
     }
 
     /// The further steps of the turn have no mail.
-    void endMail() {
+    public void endMail() {
         hasMail = false;
         latest = null;
     }
 
     /// Whether work may be left inside the replica.
-    boolean hasInterrupted() {
+    public boolean hasInterrupted() {
         return deliveries.isOver || strongCalls.isOver;
     }
 }

@@ -1,4 +1,4 @@
-package io.minidote.runtime;
+package io.minidote.turn;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Batch;
