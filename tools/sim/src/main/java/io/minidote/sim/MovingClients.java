@@ -4,12 +4,14 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ResettableCounter;
+import io.minidote.replica.Batch;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +22,11 @@ final class MovingClients {
             new Change<>(
                     new Key<>(Bytes.of("moving"), Bytes.of("count"), ResettableCounter.TYPE),
                     new ResettableCounter.Operation.Increment(1));
+
+    /// The size of a pipeline at a [BusyWriter]: its batches, and the updates of each.
+    private static final int MOST_BATCHES = 3;
+
+    private static final int MOST_UPDATES = 6;
 
     private final Nodes nodes;
     private final Run run;
@@ -57,7 +64,10 @@ final class MovingClients {
         var node = chance.pick(clients).home;
         node.door()
                 .filter(door -> door.isOpen() && !door.isDraining())
-                .ifPresent(door -> door.drain(() -> restart(node)));
+                .ifPresent(door -> {
+                    clients.forEach(client -> client.sendBeforeStop(door));
+                    door.drain(() -> restart(node));
+                });
         run.agenda.in(chance.between(300_000, 900_000), this::restartOne);
     }
 
@@ -82,7 +92,7 @@ final class MovingClients {
         private SimulatedNode at;
         private Optional<SimulatedDoor> connection = Optional.empty();
         private boolean isAdmitted;
-        private boolean isWriting;
+        private int unanswered;
 
         Client(SimulatedNode home) {
             this.home = home;
@@ -92,14 +102,18 @@ final class MovingClients {
 
         void act() {
             var open = connection.filter(SimulatedDoor::isOpen);
-            if (open.isPresent() && (!isAdmitted || isWriting || open.get().isDraining())) {
+            if (open.isPresent() && (!isAdmitted || unanswered > 0 || open.get().isDraining())) {
                 return;
             }
             var isHomeOpen = home.door().filter(SimulatedDoor::isOpen).isPresent();
             if (open.isEmpty() || isHomeOpen && at != home) {
                 connect(isHomeOpen ? home : nodes.pick(chance));
+            } else if (run.has(Feature.BUSY_WRITER)) {
+                for (var left = chance.between(1, MOST_BATCHES); left > 0; left--) {
+                    sendBatch(open.get());
+                }
             } else {
-                isWriting = true;
+                unanswered++;
                 at.ask(
                         name,
                         Event.Kind.UPDATE,
@@ -115,6 +129,44 @@ final class MovingClients {
                                         Change.all(List.of(INCREMENT))),
                         this);
             }
+        }
+
+        void sendBeforeStop(SimulatedDoor door) {
+            if (run.has(Feature.BUSY_WRITER) && isAdmitted && connection.equals(Optional.of(door))) {
+                for (var left = chance.below(5 * MOST_BATCHES); left > 0; left--) {
+                    sendBatch(door);
+                }
+            }
+        }
+
+        private void sendBatch(SimulatedDoor door) {
+            unanswered++;
+            var accepted = door.accept();
+            var batch =
+                    Batch.of(
+                            Collections.nCopies(
+                                    (int) chance.between(1, MOST_UPDATES),
+                                    Change.all(List.of(INCREMENT))));
+            at.ask(
+                    name,
+                    Event.Kind.UPDATE,
+                    VectorClock.EMPTY,
+                    Duration.ofSeconds(1),
+                    List.of(),
+                    List.of(),
+                    (id, deadline) -> new Input.Updates(id, VectorClock.EMPTY, deadline, batch),
+                    new Asker() {
+                        @Override
+                        public void answered(Response response) {
+                            Client.this.answered(response);
+                            accepted.accept(response);
+                        }
+
+                        @Override
+                        public void lost() {
+                            Client.this.lost();
+                        }
+                    });
         }
 
         private void connect(SimulatedNode node) {
@@ -138,13 +190,13 @@ final class MovingClients {
 
         @Override
         public void answered(Response response) {
-            isWriting = false;
+            unanswered--;
             read();
         }
 
         @Override
         public void lost() {
-            isWriting = false;
+            unanswered--;
         }
     }
 }

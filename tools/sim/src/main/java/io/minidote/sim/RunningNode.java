@@ -25,6 +25,7 @@ import io.minidote.storage.Progress;
 import io.minidote.storage.Snapshots;
 import io.minidote.storage.StateFiles;
 import io.minidote.storage.SyncMode;
+import io.minidote.turn.PendingCall;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,6 +97,9 @@ final class RunningNode {
 
     /// Empty in a run without strong keys.
     Optional<NodeGroup> group = Optional.empty();
+
+    /// Empty in a run without [Feature#BUSY_WRITER].
+    private Optional<BusyWriter> writer = Optional.empty();
 
     /// The number of frames when a snapshot was last requested.
     private long captured;
@@ -216,6 +220,12 @@ final class RunningNode {
                         Progress.SILENT);
         points.open(log);
         var life = new RunningNode(node, settings, subject, disk, log, points, snapshots, heads);
+        if (node.run().has(Feature.BUSY_WRITER)) {
+            life.writer =
+                    Optional.of(
+                            new BusyWriter(
+                                    node.run(), maker, Feature.BUSY_WRITER.chance(freshCluster)));
+        }
         life.transfers.find().ifPresent(life.inbox::add);
         if (node.run().setup.engine() != Groups.Engine.NONE) {
             life.group = Optional.of(new NodeGroup(node, life, maker, disk, freshCluster));
@@ -238,7 +248,11 @@ final class RunningNode {
 
     /// Whether nothing waits for the replica or its disk.
     boolean isIdle() {
-        return inbox.isEmpty() && disk.isSynced() && waiting.isEmpty();
+        return !hasWork() && disk.isSynced() && waiting.isEmpty();
+    }
+
+    private boolean hasWork() {
+        return !inbox.isEmpty() || writer.filter(BusyWriter::hasWork).isPresent();
     }
 
     /// Lets the node crash after a number of actions.
@@ -275,7 +289,9 @@ final class RunningNode {
     // ---- what reaches it -----------------------------------------------------------------------
 
     void take(Input input) {
-        inbox.add(input);
+        if (writer.isEmpty() || !writer.get().queues(input)) {
+            inbox.add(input);
+        }
         schedule();
     }
 
@@ -289,7 +305,9 @@ final class RunningNode {
             return;
         }
         waiting.put(request.number(), new Waiting(request, asker));
-        take(input.apply(new RequestNumber(request.number()), request.deadline()));
+        var number = new RequestNumber(request.number());
+        var id = writer.map(busy -> busy.call(request.session(), it -> reply(number, it)));
+        take(input.apply(id.orElse(number), request.deadline()));
     }
 
     void watch(VectorClock clock, Instant deadline, Predicate<WatchEvent> listener) {
@@ -336,10 +354,14 @@ final class RunningNode {
     }
 
     private void schedule() {
+        schedule(0);
+    }
+
+    private void schedule(long delayMicros) {
         if (!wakeScheduled) {
             wakeScheduled = true;
             later(
-                    chance.between(20, 3_000),
+                    delayMicros + chance.between(20, 3_000),
                     () -> {
                         wakeScheduled = false;
                         step();
@@ -385,15 +407,19 @@ final class RunningNode {
         if (chance.percent(PROBES)) {
             inputs.add(new Input.Inspect(Probe.PROBE));
         }
-        door.ifPresent(open -> inputs.forEach(open::note));
-        group.ifPresent(joined -> inputs.forEach(joined::note));
+        if (writer.isEmpty()) {
+            inputs.forEach(this::note);
+        }
         comparisons.deliver(inputs);
         if (updates > 1) {
             run.tally.add(Count.SEVERAL_UPDATES_IN_A_BATCH);
         }
         var lacksRoom = false;
         try {
-            var actions = subject.step(inputs);
+            var actions =
+                    writer.isEmpty()
+                            ? subject.step(inputs)
+                            : writer.get().turn(subject, inputs, inbox, this::note);
             lacksRoom = fills(actions, room - subject.waitingBytes());
             carryOut(actions);
         } catch (UpdateFailed failed) {
@@ -403,8 +429,8 @@ final class RunningNode {
             node.contain(failed);
         }
         if (node.isRunning(this)) {
-            if (!inbox.isEmpty()) {
-                schedule();
+            if (hasWork()) {
+                schedule(writer.map(BusyWriter::delayMicros).orElse(0L));
             }
             run.tell(
                     new Event.Stepped(
@@ -413,6 +439,11 @@ final class RunningNode {
                 run.tell(new Event.LackedRoom(self));
             }
         }
+    }
+
+    private void note(Input input) {
+        door.ifPresent(open -> open.note(input));
+        group.ifPresent(joined -> joined.note(input));
     }
 
     private boolean fills(List<Action> actions, long room) {
@@ -471,6 +502,7 @@ final class RunningNode {
                 network.send(node.name(), peer, envelope);
             }
             case Action.Reply(SimulatedDoor.Call(var then), var response) -> then.accept(response);
+            case Action.Reply(PendingCall to, var response) -> to.answer(response);
             case Action.Reply(var to, var response) -> reply(to, response);
             case Action.Announce(var announcements) -> {
                 trace("announces", announcements, announcements.size());

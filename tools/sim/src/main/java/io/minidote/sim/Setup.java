@@ -53,6 +53,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     /// This and the next million seeds are [Kind#ONLY_RESTARTS].
     static final long RESTARTS_FROM = 20_000_000;
 
+    /// The rest of those seeds have a [BusyWriter], too.
+    static final long BUSY_RESTARTS_FROM = 20_900_000;
+
     /// Number of seeds of which one has nodes of two releases.
     private static final int MIXED_EVERY = 5;
 
@@ -117,7 +120,12 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
 
     private static Setup fixed(long seed, boolean isHonest) {
         if (isHonest && isIn(seed, RESTARTS_FROM)) {
-            return new Setup(seed, Kind.ONLY_RESTARTS, EnumSet.of(Feature.FAILOVER));
+            return new Setup(
+                    seed,
+                    Kind.ONLY_RESTARTS,
+                    seed < BUSY_RESTARTS_FROM
+                            ? EnumSet.of(Feature.FAILOVER)
+                            : EnumSet.of(Feature.FAILOVER, Feature.BUSY_WRITER));
         }
         var isSlow = isHonest && isIn(seed, SLOW_FROM);
         var isStrong =

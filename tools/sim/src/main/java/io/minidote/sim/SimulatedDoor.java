@@ -48,6 +48,15 @@ final class SimulatedDoor {
     private Action.Admit admit = new Action.Admit(false, false);
     private boolean isDraining;
 
+    /// The number of [accepted][#accept] requests without an answer.
+    private int unanswered;
+
+    /// Covers the answers to the accepted requests.
+    private VectorClock answered = VectorClock.EMPTY;
+
+    /// Runs when all of them are answered.
+    private Runnable close = () -> {};
+
     /// The begin of the catch-up, and later of the drain.
     private long waitBegan;
 
@@ -127,6 +136,21 @@ final class SimulatedDoor {
                         })));
     }
 
+    /// Notes a request that the door answers before it closes.
+    ///
+    /// @return takes the response
+    Consumer<Response> accept() {
+        unanswered++;
+        return response -> {
+            if (response instanceof Response.Updated(var clock, _)) {
+                answered = answered.join(clock);
+            }
+            if (--unanswered == 0) {
+                close.run();
+            }
+        };
+    }
+
     /// Holds the clients, and runs `then` when the node may stop.
     void drain(Runnable then) {
         if (!hasWaits()) {
@@ -141,22 +165,30 @@ final class SimulatedDoor {
         node.hint(
                 new Input.Drain(
                         new Call(_ -> {
-                            if (node.clock().now().isBefore(deadline)) {
-                                reachable()
-                                        .forEach(member ->
-                                                run.tell(
-                                                        new Event.Waited(
-                                                                "drain",
-                                                                node.self(),
-                                                                member,
-                                                                shown)));
+                            var members =
+                                    node.clock().now().isBefore(deadline)
+                                            ? reachable()
+                                            : List.<ReplicaId>of();
+                            close =
+                                    () -> {
+                                        close = () -> {};
+                                        drained(members, shown);
+                                        then.run();
+                                    };
+                            if (unanswered == 0) {
+                                close.run();
                             }
-                            then.run();
                         }),
                         deadline));
     }
 
-    /// Notes an input that the replica is about to get.
+    private void drained(List<ReplicaId> members, VectorClock shown) {
+        for (var member : members) {
+            run.tell(new Event.Waited("drain", node.self(), member, shown.join(answered)));
+        }
+    }
+
+    /// Notes an input that the replica gets.
     void note(Input input) {
         var now = run.agenda.micros();
         switch (input) {

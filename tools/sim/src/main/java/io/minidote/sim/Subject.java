@@ -9,6 +9,7 @@ import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
+import io.minidote.replica.StepLimit;
 import io.minidote.state.SavedState;
 import io.minidote.state.StablePoint;
 import io.minidote.storage.Disk;
@@ -26,6 +27,11 @@ public interface Subject {
     void restore(StablePoint point);
 
     List<Action> step(List<Input> inputs);
+
+    /// A subject that changes the list of inputs ignores the limit.
+    default List<Action> step(List<Input> inputs, StepLimit limit) {
+        return step(inputs);
+    }
 
     /// The room in the log that is reserved for transactions which wait for others.
     default long waitingBytes() {
@@ -54,6 +60,11 @@ public interface Subject {
         /// The fence of strong keys.
         default long fence(long last, Bytes entry) {
             return GroupEntry.fence(last, entry);
+        }
+
+        /// A request as the line of a [BusyWriter] sees it.
+        default Input.Request queued(Input.Request request) {
+            return request;
         }
 
         /// The disk as the node sees it.
@@ -86,8 +97,13 @@ public interface Subject {
 
             @Override
             public List<Action> step(List<Input> inputs) {
+                return step(inputs, StepLimit.NONE);
+            }
+
+            @Override
+            public List<Action> step(List<Input> inputs, StepLimit limit) {
                 hasBegun = true;
-                return replica.step(inputs);
+                return replica.step(inputs, limit);
             }
 
             @Override
