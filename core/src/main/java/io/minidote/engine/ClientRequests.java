@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /// The requests of clients: each waits, without holding up others, until what its session has seen
@@ -315,6 +316,20 @@ final class ClientRequests {
                 update((Input.SessionRequest) held);
             }
         });
+    }
+
+    /// Adds the requests that wait for a catch-up, the check of identity, or the end of a hold.
+    void addHeldTo(Set<CallId> ids) {
+        undecided.forEach(request -> ids.add(request.id()));
+        move.addHeldTo(ids);
+    }
+
+    /// Refuses these requests, because the node stops.
+    void refuseHeld() {
+        var refusal = new Response.Loading(Input.Drain.REFUSAL);
+        undecided.forEach(request -> context.reply(request.id(), refusal));
+        undecided.clear();
+        move.refuseHeld(refusal);
     }
 
     void giveUp(CallId id) {

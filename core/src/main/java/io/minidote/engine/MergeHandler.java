@@ -7,6 +7,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.DraftCodec;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.Evictor;
 import io.minidote.execution.MergeRefused;
 import io.minidote.execution.StateMerge;
@@ -360,7 +361,7 @@ final class MergeHandler {
     }
 
     /// Continues towards a merge in place, at the end of a step.
-    void advancePause() {
+    void advancePause(FailoverHandler failover) {
         var current = pause;
         if (current == null) {
             return;
@@ -370,11 +371,18 @@ final class MergeHandler {
                 && (context.leave.isPresent()
                         || !isWanted(view, current.donor)
                         || startsOverBy(view))) {
+            current.cancel();
             pause = null;
             turns.want(false);
             discard(view);
         } else {
-            current.advance(turns, tooLarge);
+            current.advance(turns, failover, tooLarge);
+        }
+    }
+
+    void clientsHeld(Instant deadline) {
+        if (pause != null) {
+            pause.clientsHeld(deadline);
         }
     }
 

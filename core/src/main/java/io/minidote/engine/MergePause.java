@@ -4,6 +4,7 @@ import io.minidote.base.Durations;
 import io.minidote.broadcast.HashChains;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.Evictor;
 import io.minidote.replica.Action;
 import io.minidote.replica.MergePlan;
@@ -17,8 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /// Ends the replica for an [io.minidote.execution.InPlaceMerge]. It serves until it has its turn
-/// among the members. Then it refuses clients, hands its latest updates over, and lets the node
-/// merge.
+/// among the members. Then it drains as for a stop, and lets the node merge.
 final class MergePause {
 
     /// The intervals for which it waits for its turn, beside one for each [#WEIGHT_IN_INTERVAL] of
@@ -29,7 +29,11 @@ final class MergePause {
 
     private enum Step {
         WAITING,
+        /// The node holds its clients, and their accepted requests run.
+        SETTLING,
+        SETTLED,
         DRAINING,
+        DRAINED,
         OVER
     }
 
@@ -46,7 +50,8 @@ final class MergePause {
     private int ahead;
 
     private Step step = Step.WAITING;
-    private Instant until;
+    private final Instant until;
+    private Instant drainDeadline = Instant.MIN;
 
     MergePause(ReplicaContext context, Evictor evictor, ReplicaId donor, SavedState theirs) {
         this.context = context;
@@ -78,27 +83,67 @@ final class MergePause {
         return step == Step.OVER;
     }
 
+    /// Whether the replica has not ended yet.
     boolean isWaiting() {
-        return step == Step.WAITING;
+        return step.compareTo(Step.DRAINING) < 0;
+    }
+
+    /// The state is no longer wanted.
+    void cancel() {
+        if (step != Step.WAITING) {
+            context.outbox.emit(new Action.HoldClients(false));
+        }
+    }
+
+    void clientsHeld(Instant deadline) {
+        if (step == Step.SETTLING) {
+            step = Step.SETTLED;
+            drainDeadline = deadline;
+        }
     }
 
     /// Continues at the end of a step, when all its transactions are appended.
-    void advance(PauseTurns turns, Map<ReplicaId, MergePlan.TooLarge> tooLarge) {
-        if (step == Step.WAITING) {
-            // With equal limits, all members that wait for a silent one would pause together.
-            ahead = Math.max(ahead, turns.ahead());
-            var isLate = context.steadyTime.isAfter(until.plus(Durations.times(patience, ahead)));
-            if (((turns.ask() && !context.donor.isBusy()) || isLate) && !servesAlone()) {
-                step = Step.DRAINING;
-                until = context.steadyTime.plus(intervals(1));
-                context.pause("merging the state of %s in place".formatted(donor.name()));
+    void advance(
+            PauseTurns turns,
+            FailoverHandler failover,
+            Map<ReplicaId, MergePlan.TooLarge> tooLarge) {
+        switch (step) {
+            case WAITING -> {
+                if (!hasTurn(turns)) {
+                    return;
+                }
+                if (failover.hasMovableClients()) {
+                    step = Step.SETTLING;
+                    context.outbox.emit(new Action.HoldClients(true));
+                } else {
+                    step = Step.DRAINED;
+                    pause();
+                }
             }
-        } else if (step == Step.DRAINING && (context.steadyTime.isAfter(until) || isDrained())) {
-            step = Step.OVER;
-            context.hybridClock.follow(theirs.time(), context.machineClocks.now());
-            var own = context.saved();
-            context.outbox.hold(new Action.MergeInPlace(own, plan(own, tooLarge)));
+            case SETTLED -> {
+                step = Step.DRAINING;
+                pause();
+                failover.drainForMerge(drainDeadline, () -> step = Step.DRAINED);
+            }
+            case DRAINED -> {
+                step = Step.OVER;
+                context.hybridClock.follow(theirs.time(), context.machineClocks.now());
+                var own = context.saved();
+                context.outbox.hold(new Action.MergeInPlace(own, plan(own, tooLarge)));
+            }
+            case SETTLING, DRAINING, OVER -> {}
         }
+    }
+
+    private boolean hasTurn(PauseTurns turns) {
+        // With equal limits, all members that wait for a silent one would pause together.
+        ahead = Math.max(ahead, turns.ahead());
+        var isLate = context.steadyTime.isAfter(until.plus(Durations.times(patience, ahead)));
+        return ((turns.ask() && !context.donor.isBusy()) || isLate) && !servesAlone();
+    }
+
+    private void pause() {
+        context.pause("merging the state of %s in place".formatted(donor.name()));
     }
 
     /// The clients of a replica that is cut off have no other one.
@@ -106,14 +151,6 @@ final class MergePause {
         return context.isReadable()
                 && context.membership().remaining().size() > 1
                 && context.removalDecision.hears().isEmpty();
-    }
-
-    private boolean isDrained() {
-        var issued = context.delivered().get(context.self);
-        return context.copies.awaited().isEmpty()
-                && context.antiEntropy().peers().stream()
-                        .allMatch(peer ->
-                                !peer.connected() || peer.clock().get(context.self) >= issued);
     }
 
     private MergePlan plan(SavedState own, Map<ReplicaId, MergePlan.TooLarge> tooLarge) {

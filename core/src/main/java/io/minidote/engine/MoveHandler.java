@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /// Keeps clients from writing during and after a [Move], and confirms its steps.
@@ -45,6 +46,15 @@ final class MoveHandler {
 
     int held() {
         return held.size();
+    }
+
+    void addHeldTo(Set<CallId> ids) {
+        held.forEach(each -> ids.add(each.request().id()));
+    }
+
+    void refuseHeld(Response refusal) {
+        held.forEach(each -> context.reply(each.request().id(), refusal));
+        held.clear();
     }
 
     /// Whether a request that may write has to wait, or is refused.

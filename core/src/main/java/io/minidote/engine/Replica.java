@@ -60,6 +60,7 @@ public final class Replica {
     private final Lender lender;
     private final Writer writer;
     private final ClientRequests clientRequests;
+    private final AcceptedRequests accepted;
     private final RightsHandler rightsHandler;
     private final ComparisonHandler comparisonHandler;
     private final LeaveHandler leaveHandler;
@@ -103,6 +104,7 @@ public final class Replica {
         faultHandler = new FaultHandler(context, writer);
         failover = new FailoverHandler(context);
         clientRequests = new ClientRequests(context, writer, strongHandler, failover);
+        accepted = new AcceptedRequests(context, clientRequests, strongHandler, writer.roomQueue);
         rightsHandler = new RightsHandler(context, writer);
         comparisonHandler = new ComparisonHandler(context, this::status);
         leaveHandler = new LeaveHandler(context, writer, rightsHandler, strongHandler);
@@ -291,6 +293,7 @@ public final class Replica {
         upgradeHandler.announce();
         upgradeHandler.announceSite();
         strongHandler.step();
+        accepted.step();
         context.stepLimit = StepLimit.NONE;
         endBatch();
         release();
@@ -408,8 +411,10 @@ public final class Replica {
             case Input.Room room -> room(room);
             case Input.Drain drain -> {
                 peerReports.reportToAll();
-                failover.handle(drain);
+                failover.stop(drain, accepted.beginDrain());
             }
+            case Input.Settle(var id) -> accepted.settle(id);
+            case Input.ClientsHeld(var deadline) -> mergeHandler.clientsHeld(deadline);
             case Input.OfFailover other -> failover.handle(other);
             case Input.OfFaults other -> faultHandler.handle(other);
             case Input.CheckIdentity(var atMost) -> identityHandler.begin(atMost);
@@ -627,7 +632,7 @@ public final class Replica {
             context.donor.begin(context.saved());
         }
         if (!failover.isStopping()) { // a merge in place would end the drain, and delay the stop
-            mergeHandler.advancePause();
+            mergeHandler.advancePause(failover);
         }
         if (mergeHandler.hasHandedOver()) {
             clientRequests.endOpen(context.progress());

@@ -37,6 +37,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,7 +62,7 @@ final class StrongHandler implements Writer.StrongPath {
     private Instant nextPlan = Instant.MIN;
 
     /// The requests without an answer, each with whether it may still wait for objects.
-    private final Map<CallId, Boolean> open = new HashMap<>(); // never iterated
+    private final Map<CallId, Boolean> open = new HashMap<>(); // its order has no effect
 
     /// Updates that run at this replica again: blocked ones whose object another replica has taken,
     /// and those that have preferred the group in vain.
@@ -421,6 +422,12 @@ final class StrongHandler implements Writer.StrongPath {
     /// Whether a request of a client has no answer yet.
     boolean hasRequests() {
         return !open.isEmpty() || !returned.isEmpty();
+    }
+
+    /// Adds these requests.
+    void addRequestsTo(Set<CallId> ids) {
+        ids.addAll(open.keySet());
+        returned.forEach(update -> ids.add(update.id()));
     }
 
     boolean isIdle() {

@@ -161,7 +161,10 @@ public sealed interface Action {
     /// The replica serves although it has not caught up.
     record CatchUpExpired(String why) implements OfFailover {}
 
-    /// The replica stops although members lack updates.
+    /// Holds the clients as a stop does, until a [MergeInPlace]; or releases them without one.
+    record HoldClients(boolean isWanted) implements OfFailover {}
+
+    /// The replica stops, or merges in place, although members may lack updates.
     record DrainExpired(String why) implements OfFailover {}
 
     /// A request to the consensus group of strong keys.

@@ -64,8 +64,11 @@ public interface Failover {
 
     /// The connections of one door. No method may block.
     interface Connections {
-        /// Runs `then` when the requests that have begun are answered, except blocked ones.
+        /// Runs `then` when the replica has received the updates that have begun.
         void settle(Runnable then);
+
+        /// Ends the running scripts and all later ones, because the time of a stop runs out.
+        default void stopScripts() {}
 
         /// Closes the connections that were accepted since a time, each between two requests.
         void handBack(long since);

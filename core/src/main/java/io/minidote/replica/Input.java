@@ -122,9 +122,25 @@ public sealed interface Input {
     /// skipped a member that seems to have failed.
     record Barrier(CallId id) implements Request, OfFailover {}
 
-    /// The node stops. Waits until the reachable members have everything that is delivered here.
-    /// Answered with [Response.Acknowledged], at the latest at the deadline.
-    record Drain(CallId id, Instant deadline) implements Request, OfFailover {}
+    /// A request that follows the earlier requests of all clients. It does not wait for those that
+    /// are blocked, or wait for their clocks.
+    sealed interface Fence extends Request, OfFailover {}
+
+    /// Answered with [Response.Acknowledged] when the published view shows the earlier requests.
+    record Settle(CallId id) implements Fence {}
+
+    /// The node stops. Waits until the earlier requests have run, and the reachable members have
+    /// everything that is delivered here then. Answered with [Response.Acknowledged], at the latest
+    /// at the deadline.
+    record Drain(CallId id, Instant deadline) implements Fence {
+        /// The reason for the refusal of a request that the replica has held until then.
+        public static final String REFUSAL = "the node stops, and has not run this request";
+    }
+
+    /// An [Action.HoldClients] has been carried out, and the accepted requests have had their time.
+    ///
+    /// @param deadline that of the drain
+    record ClientsHeld(Instant deadline) implements OfFailover {}
 
     /// The whole process has stood still.
     ///

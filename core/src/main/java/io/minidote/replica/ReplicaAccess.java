@@ -117,6 +117,9 @@ public interface ReplicaAccess {
         flush();
     }
 
+    /// Answers when the queued requests of all clients have run: see [Input.Settle].
+    void settle(Consumer<Response> answer);
+
     /// Queues an update that may block until an object exists ([Intent.Outcome.Expects]).
     ///
     /// @return ends the wait, from any thread; has no effect once the update is answered

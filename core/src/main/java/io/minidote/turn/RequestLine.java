@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /// The queued mail of clients. It is not thread-safe.
@@ -14,6 +15,9 @@ import java.util.Set;
 /// If a turn leaves requests, the clients that it has served move behind all others. The mail of
 /// one client keeps its order. Later mail never passes an [Input.GiveUp], nor the requests of its
 /// client before it: the later mail may come from the same program, which has connected again.
+///
+/// An [Input.Fence] passes no earlier request of any client. Later requests may pass it, but don't
+/// delay it for longer than they delay the earlier ones.
 public final class RequestLine {
     /// This number of brief requests counts as one other input.
     private static final int BRIEF_FOR_ONE = 8;
@@ -25,7 +29,16 @@ public final class RequestLine {
     /// A client with more queued requests has a pipeline.
     private static final int FEW = 4;
 
+    /// @param ahead for each client, the number of queued requests that came before the fence;
+    ///   negative if later ones have been taken
+    private record Fence(Mail mail, Map<Object, Integer> ahead) {
+        boolean isDue() {
+            return ahead.values().stream().allMatch(count -> count <= 0);
+        }
+    }
+
     private final int limit;
+    private final Deque<Fence> fences = new ArrayDeque<>();
     private Deque<Mail> mails = new ArrayDeque<>();
     private int requests;
 
@@ -47,7 +60,7 @@ public final class RequestLine {
     }
 
     public boolean isEmpty() {
-        return mails.isEmpty();
+        return mails.isEmpty() && fences.isEmpty();
     }
 
     public boolean isBrief() {
@@ -79,7 +92,13 @@ public final class RequestLine {
     }
 
     public void add(Mail mail) {
-        mails.add(mail);
+        if (mail instanceof Mail.Request(Input.Fence _, _, _)) {
+            var fence = new Fence(mail, new IdentityHashMap<>());
+            mails.forEach(earlier -> countAhead(fence, earlier, 1));
+            fences.add(fence);
+        } else {
+            mails.add(mail);
+        }
         count(mail, 1);
     }
 
@@ -87,7 +106,20 @@ public final class RequestLine {
     public void putBack(Mail mail) {
         mails.addFirst(mail);
         count(mail, 1);
+        countAhead(mail, 1);
         taken = 0;
+    }
+
+    private void countAhead(Mail mail, int sign) {
+        if (!fences.isEmpty()) {
+            fences.forEach(fence -> countAhead(fence, mail, sign));
+        }
+    }
+
+    private static void countAhead(Fence fence, Mail mail, int sign) {
+        if (mail instanceof Mail.Request request) {
+            fence.ahead().merge(client(mail), sign * request.count(), Integer::sum);
+        }
     }
 
     private void count(Mail mail, int sign) {
@@ -108,9 +140,16 @@ public final class RequestLine {
             rotate();
         }
         var before = requests;
+        // Only now is it known that the latest turn has returned no earlier request.
+        while (!fences.isEmpty() && fences.element().isDue()) {
+            var due = fences.remove().mail();
+            count(due, -1);
+            turn.add(due);
+        }
         for (var left = (long) most * BRIEF_FOR_ONE; left > 0 && !mails.isEmpty(); ) {
             var mail = mails.remove();
             count(mail, -1);
+            countAhead(mail, -1);
             turn.add(mail);
             left -=
                     mail instanceof Mail.Request(_, var count, var isBrief)
@@ -123,6 +162,13 @@ public final class RequestLine {
         noteServed(turn);
         taken = before - requests;
         return taken;
+    }
+
+    /// Adds all mails to `turn`.
+    public void takeAll(List<Mail> turn) {
+        do {
+            var _ = take(Integer.MAX_VALUE, turn);
+        } while (!isEmpty());
     }
 
     public void noteServed(List<Mail> turn) {

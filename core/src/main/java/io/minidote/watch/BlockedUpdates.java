@@ -7,6 +7,7 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Intent;
 import io.minidote.state.Location;
 import io.minidote.transaction.Effect;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -76,13 +77,18 @@ public final class BlockedUpdates {
         var update = new Update(next++, id, expects, now.plus(expects.atMost()));
         updates.put(id, update);
         byTime.add(update);
-        if (expects.retry().isPositive()) {
-            retries.put(update, now.plus(expects.retry()));
-        }
+        retry(update, expects.retry(), now);
         for (var object : expects.objects()) {
             expected.computeIfAbsent(Location.of(object), _ -> new LinkedHashMap<>())
                     .computeIfAbsent(object, _ -> new TreeMap<>())
                     .put(update.number(), update);
+        }
+    }
+
+    /// Lets an update be tried again after a delay, unless that is zero or an attempt is planned.
+    public void retry(Update update, Duration delay, Instant now) {
+        if (delay.isPositive()) {
+            retries.putIfAbsent(update, now.plus(delay));
         }
     }
 
@@ -126,11 +132,16 @@ public final class BlockedUpdates {
             late.add(byTime.getFirst());
             remove(byTime.getFirst());
         }
-        for (var retry : retries.entrySet()) {
+        for (var each = retries.entrySet().iterator(); each.hasNext(); ) {
+            var retry = each.next();
             if (!retry.getValue().isAfter(now)) {
                 var expects = retry.getKey().expects();
                 expects.objects().forEach(object -> touched.add(Location.of(object)));
-                retry.setValue(now.plus(expects.retry()));
+                if (expects.retry().isPositive()) {
+                    retry.setValue(now.plus(expects.retry()));
+                } else {
+                    each.remove();
+                }
             }
         }
         return late;

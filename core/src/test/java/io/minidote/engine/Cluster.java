@@ -258,6 +258,8 @@ final class Cluster {
                                 step(new Input.Drafted(slice));
                             });
                     case Action.DropDraft(), Action.KeepLog _ -> {}
+                    case Action.HoldClients(var isWanted) when isWanted ->
+                            tell(new Input.ClientsHeld(now.plusSeconds(5)));
                     case Action.ToGroup _, Action.OfFailover _ -> {}
                     case Action.Hash(var job) ->
                             fetched.add(() -> step(new Input.Hashed(job.run())));

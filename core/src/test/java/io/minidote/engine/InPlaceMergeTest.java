@@ -13,6 +13,7 @@ import io.minidote.engine.Cluster.Machine;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.FailoverSettings;
+import io.minidote.replica.FailoverSettings.BarrierMode;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.Digest;
@@ -199,6 +200,33 @@ class InPlaceMergeTest extends TransferScenario {
         assertThat(b.answer("stop")).isEqualTo(new Response.Acknowledged(1));
         assertThat(a.view.objects().count(BUCKET).keys()).isEqualTo(31);
         assertThat(b.replays).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aPauseHasTheDrainOfAStop(boolean arrives) {
+        begin(_ -> false);
+        b.step(new Input.CatchUp(new FailoverSettings(Duration.ZERO, BarrierMode.OFF, false)));
+        write(a, 0, 30);
+        write(b, 30, 31);
+        a.prune();
+        cluster.fate = InPlaceMergeTest::withoutUpdates;
+        healFor(0);
+        for (var i = 0; i < 100 && b.replica.isReadable(); i++) {
+            cluster.pass(100);
+        }
+        pass(2);
+        assertThat(b.replays).isEmpty();
+        assertThat(b.wanted).contains(new Action.HoldClients(true));
+
+        if (arrives) {
+            cluster.fate = List::of;
+        }
+        pass(4);
+        assertThat(b.replays).hasSize(1);
+        assertThat(a.view.objects().count(BUCKET).keys()).isEqualTo(arrives ? 31 : 30);
+        assertThat(b.wanted.stream().filter(Action.DrainExpired.class::isInstance))
+                .hasSize(arrives ? 0 : 1);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -113,11 +114,15 @@ public final class HttpDoor implements AutoCloseable {
     }
 
     private final class Clients implements Failover.Connections {
+        /// A request that has no reply after this time has reached the replica, or is a feed.
+        private static final Duration HAND_OVER = Duration.ofSeconds(1);
+
         @Override
         public void settle(Runnable then) {
             var answers = connections.keySet().stream().map(each -> each.admission.answered());
             var _ =
                     CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                            .completeOnTimeout(null, HAND_OVER.toMillis(), TimeUnit.MILLISECONDS)
                             .thenRun(then);
         }
 

@@ -342,6 +342,11 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     }
 
     @Override
+    public void settle(Consumer<Response> answer) {
+        ask(answer, Input.Settle::new);
+    }
+
+    @Override
     public void evaluateWith(Function<Bytes, Intent> intents) {
         var evaluate =
                 new Input.Evaluate(command -> guarded(GuardedIntent.decode(intents, command)));

@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -35,11 +36,17 @@ public final class FailoverGate implements Failover {
     /// The replica ends a barrier after a second. This limit holds if it takes no turns.
     private static final Duration BARRIER = Duration.ofMillis(1_200);
 
-    private static final Duration SETTLE = Duration.ofSeconds(1);
+    /// The replica ends a drain at its deadline. This time is added in case it takes no turns.
+    private static final Duration GRACE = Duration.ofSeconds(1);
+
     private static final Duration QUEUE_AGAIN = Duration.ofMillis(10);
 
     /// The parts of the started node.
-    private record Started(RuntimeOptions options, Mailbox mailbox, SteadyClock clock) {}
+    private record Started(RuntimeOptions options, Mailbox mailbox, SteadyClock clock) {
+        Duration until(Instant time) {
+            return Duration.between(clock.now(), time);
+        }
+    }
 
     private final List<Connections> doors = new CopyOnWriteArrayList<>();
     private final StallWatch stalls = new StallWatch(this::stalled);
@@ -60,6 +67,12 @@ public final class FailoverGate implements Failover {
 
     /// The begin of the stop; from then on no hold is released.
     private @Nullable Instant stopBegan;
+
+    /// The hold for a merge in place, if that has begun it.
+    private @Nullable CompletableFuture<Boolean> mergeHold;
+
+    /// Whether a drain has followed all accepted requests.
+    private volatile boolean isDrained;
 
     // --- for the doors
 
@@ -177,10 +190,10 @@ public final class FailoverGate implements Failover {
                 .execute(task);
     }
 
-    // --- stopping and leaving
+    // --- stopping, leaving, and merging in place
 
-    /// Holds the clients of all doors, and returns when the reachable members have everything that
-    /// those have seen. The held requests never run.
+    /// Holds the clients of all doors, and returns when their accepted requests have run and the
+    /// reachable members have everything that they have seen. The held requests never run.
     public void drain() {
         var node = started;
         if (node == null || !hasMembers) {
@@ -188,19 +201,39 @@ public final class FailoverGate implements Failover {
         }
         var deadline = beginStop(node.clock().now()).plus(node.options().drainTimeout());
         var held = beginHold();
-        settle().join();
-        if (node.clock().now().isBefore(deadline)) {
-            var limit = Duration.between(node.clock().now(), deadline).plus(SETTLE);
-            var _ = ask(node, id -> new Input.Drain(id, deadline), limit).join();
+        if (held.isDone()) {
+            return;
+        }
+        after(
+                node.until(deadline.minus(node.options().drainReserve())),
+                () -> doors.forEach(Connections::stopScripts));
+        var isHandedOver = handOver(node.until(deadline)).join();
+        var response =
+                ask(node, id -> new Input.Drain(id, deadline), node.until(deadline).plus(GRACE))
+                        .join();
+        isDrained = isHandedOver && !(response instanceof Response.Late);
+        if (!isDrained && !node.options().memory().isMerging()) { // a merge has had its own drain
+            drainExpired("accepted requests have not run yet");
         }
         held.complete(false);
+    }
+
+    boolean isDrained() {
+        return isDrained;
+    }
+
+    private synchronized void drainExpired(String why) {
+        expiredDrains.incrementAndGet();
+        LOG.warn(
+                "{} after half of shutdown.timeout, although {}",
+                stopBegan == null ? "merging in place" : "stopping",
+                why);
     }
 
     /// Holds the clients while the replica leaves, at most as long as a drain. They would get
     /// refusals otherwise.
     ///
-    /// @param leave runs when the begun requests are answered. It reports whether the replica has
-    ///   left
+    /// @param leave runs behind the accepted requests. It reports whether the replica has left
     public void holdWhile(Consumer<Consumer<Boolean>> leave) {
         var node = started;
         if (node == null || !hasMembers || isDraining()) {
@@ -224,7 +257,31 @@ public final class FailoverGate implements Failover {
                         var _ = release(held);
                     }
                 };
-        var _ = settle().thenRun(() -> leave.accept(ended));
+        var _ = settle(node).thenRun(() -> leave.accept(ended));
+    }
+
+    private void holdForMerge(Consumer<Input> replica) {
+        var node = Objects.requireNonNull(started);
+        var deadline = node.clock().now().plus(node.options().drainTimeout());
+        if (!isDraining()) {
+            mergeHold = beginHold();
+        }
+        var _ = settle(node).thenRun(() -> replica.accept(new Input.ClientsHeld(deadline)));
+    }
+
+    /// The incarnation has ended. The held clients get LOADING, without a barrier.
+    void endMergeHold() {
+        if (mergeHold != null) {
+            admit = new Action.Admit(false, admit.isCatchingUp());
+            releaseMergeHold();
+        }
+    }
+
+    private void releaseMergeHold() {
+        if (mergeHold != null) {
+            var _ = release(mergeHold);
+            mergeHold = null;
+        }
     }
 
     /// @return the time of the first call
@@ -256,14 +313,25 @@ public final class FailoverGate implements Failover {
         return held.complete(true);
     }
 
-    private CompletableFuture<?> settle() {
+    /// Completes when the accepted requests have run, or a drain has only its reserve left.
+    private CompletableFuture<?> settle(Started node) {
+        var options = node.options();
+        var limit = node.clock().now().plus(options.drainTimeout()).minus(options.drainReserve());
+        return handOver(node.until(limit))
+                .thenCompose(_ -> ask(node, Input.Settle::new, node.until(limit)));
+    }
+
+    /// Completes with whether the replica has received the begun requests of all doors in time.
+    private CompletableFuture<Boolean> handOver(Duration limit) {
         var each = new ArrayList<CompletableFuture<Boolean>>();
         for (var door : doors) {
             var settled = new CompletableFuture<Boolean>();
             door.settle(() -> settled.complete(true));
-            each.add(settled.completeOnTimeout(false, SETTLE.toMillis(), TimeUnit.MILLISECONDS));
+            each.add(settled);
         }
-        return CompletableFuture.allOf(each.toArray(CompletableFuture<?>[]::new));
+        return CompletableFuture.allOf(each.toArray(CompletableFuture<?>[]::new))
+                .thenApply(_ -> true)
+                .completeOnTimeout(false, limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     // --- stalls
@@ -319,7 +387,8 @@ public final class FailoverGate implements Failover {
         }
     }
 
-    void perform(Action.OfFailover action) {
+    /// @param replica takes inputs for the running incarnation, from any thread
+    void perform(Action.OfFailover action, Consumer<Input> replica) {
         switch (action) {
             case Action.Admit decided -> decide(decided);
             case Action.HandBack(var member, var age) -> {
@@ -333,10 +402,9 @@ public final class FailoverGate implements Failover {
                 expiredCatchUps.incrementAndGet();
                 LOG.warn("serving clients without having caught up: {}", why);
             }
-            case Action.DrainExpired(var why) -> {
-                expiredDrains.incrementAndGet();
-                LOG.warn("stopping after half of shutdown.timeout, although {}", why);
-            }
+            case Action.DrainExpired(var why) -> drainExpired(why);
+            case Action.HoldClients(var isWanted) when isWanted -> holdForMerge(replica);
+            case Action.HoldClients _ -> releaseMergeHold();
         }
     }
 

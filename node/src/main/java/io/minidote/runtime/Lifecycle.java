@@ -133,6 +133,7 @@ final class Lifecycle {
 
     private void endWork(String progress, Response answer) throws IOException {
         gateway.shut(progress);
+        failover.endMergeHold();
         answerAll(answer);
         incarnation.replica().endTransactions(progress);
         over = incarnation.number();
@@ -203,6 +204,19 @@ final class Lifecycle {
         storage.close();
         gateway.served().completeExceptionally(new CancellationException(STOPPED));
         ended.complete(null);
+    }
+
+    /// Answers the requests for which a stop has no time left, and returns their number.
+    int refuseQueued() {
+        var count = mailbox.requests();
+        for (var mail : mailbox.drainRequests()) {
+            if (mail instanceof Mail.Request(var request, _, _)
+                    && request.id() instanceof PendingCall call) {
+                gateway.unanswered().giveBack(call.bytes());
+                gateway.answer(call, new Response.Stopped(STOPPED));
+            }
+        }
+        return count;
     }
 
     /// Answers all waiting callers.

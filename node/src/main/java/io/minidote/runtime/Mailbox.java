@@ -436,7 +436,19 @@ public final class Mailbox {
         lock.lock();
         try {
             var all = takeMessages(Integer.MAX_VALUE, Long.MAX_VALUE);
-            var _ = line.take(Integer.MAX_VALUE, all);
+            line.takeAll(all);
+            return all;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Takes all mail of clients.
+    List<Mail> drainRequests() {
+        lock.lock();
+        try {
+            var all = new ArrayList<Mail>();
+            line.takeAll(all);
             return all;
         } finally {
             lock.unlock();

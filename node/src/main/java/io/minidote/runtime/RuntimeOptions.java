@@ -67,6 +67,11 @@ public record RuntimeOptions(
         return Durations.fraction(shutdownTimeout, 2);
     }
 
+    /// The end of a drain that is kept from the accepted requests.
+    Duration drainReserve() {
+        return Durations.fraction(drainTimeout(), 5);
+    }
+
     /// The name of a thread that does this work.
     String thread(String work) {
         return thread(node, work);

@@ -439,7 +439,7 @@ final class Turns {
                             () -> node.tell(new Input.Drafted(slice)));
             case Action.ToGroup request -> node.strong.group().perform(request);
             case Action.OfFailover decision -> {
-                node.failover.perform(decision);
+                node.failover.perform(decision, node::tell);
                 openIfReadable();
             }
             case Action.DropDraft() -> node.archive.dropDraft();
@@ -592,12 +592,21 @@ final class Turns {
                         List.of(
                                 began.plus(node.options.shutdownTimeout()),
                                 node.clock.now().plus(node.options.drainTimeout())));
-        while (node.mailbox.requests() > 0 && node.clock.now().isBefore(until)) {
+        var reserve = node.options.drainReserve();
+        while (node.mailbox.requests() > 0 && node.clock.now().isBefore(until.minus(reserve))) {
             turn();
+        }
+        var refused = node.refuseQueued();
+        if (refused > 0) {
+            LOG.warn("shutdown.timeout is nearly over: {} queued requests have not run", refused);
         }
         handOver();
         perform(step(List.of(new Input.Pace(Duration.ZERO))));
-        drain(began.plus(node.options.drainTimeout()));
+        var deadline = began.plus(node.options.drainTimeout());
+        drain(
+                node.failover.isDrained()
+                        ? deadline
+                        : Collections.max(List.of(deadline, node.clock.now().plus(reserve))));
         // The remaining requests wait for their clocks.
         node.disconnect();
         node.archive.await(Duration.between(node.clock.now(), until));
@@ -609,7 +618,7 @@ final class Turns {
     }
 
     /// Waits until the reachable members have everything that clients have seen here. After
-    /// [FailoverGate#drain] that concerns only the requests that were blocked then.
+    /// [FailoverGate#drain] that concerns only the requests of Java, and those that were late.
     private void drain(Instant deadline) throws IOException, InterruptedException {
         if (node.link.isEmpty() || !node.clock.now().isBefore(deadline)) {
             return;

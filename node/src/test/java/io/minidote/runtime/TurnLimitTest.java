@@ -89,6 +89,41 @@ class TurnLimitTest {
     }
 
     @Test
+    void aFenceFollowsTheEarlierRequestsOfAllClients() {
+        var first = offer("a", 1);
+        var second = offer("a", 5);
+        var running = mailbox.take(100, 0);
+        var other = offer("b", 5);
+        var fence = new Input.Settle(new PendingCall(_ -> {}));
+        assertThat(mailbox.offer(fence)).isEqualTo(Mailbox.Offer.TAKEN);
+        mailbox.putBack(running.subList(1, 2), running.subList(0, 1));
+        assertThat(input(running.getFirst())).isEqualTo(first);
+
+        var later = offer("c", 1);
+        assertThat(turn()).containsExactly(later);
+        assertThat(turn()).containsExactly(other);
+        var last = offer("a", 1);
+        for (var next : List.of(second, fence, last)) {
+            assertThat(turn()).containsExactly(next);
+        }
+        assertThat(mailbox.requests()).isZero();
+    }
+
+    @Test
+    void aFenceFollowsTheRestOfADividedBatch() {
+        var updates = offer("a", 8);
+        var fence = new Input.Drain(new PendingCall(_ -> {}), Instant.MAX);
+        assertThat(mailbox.offer(fence)).isEqualTo(Mailbox.Offer.TAKEN);
+        var limit = new TurnLimit(mailbox.take(100, 0), 0, 0, () -> now);
+        assertThat(limit.admits(0, false) && limit.cuts(updates, 1, true)).isTrue();
+        mailbox.putBack(limit.left, limit.handled);
+
+        assertThat(mailbox.drain())
+                .map(TurnLimitTest::input)
+                .containsExactly(input(limit.left.getFirst()), fence);
+    }
+
+    @Test
     void returnedUpdatesLeaveRoomForQuestions() {
         offer("a", 13);
         var taken = mailbox.take(100, 0);

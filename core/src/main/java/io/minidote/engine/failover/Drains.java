@@ -3,16 +3,31 @@ package io.minidote.engine.failover;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.replica.Action;
-import io.minidote.replica.Input;
-import io.minidote.replica.Response;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
-/// The waits of a stopping replica until the reachable members have its view. If it reaches none
-/// and has the only copy of an update, it waits for a member: one may be reading its data.
+/// The waits of a stopping or pausing replica until the reachable members have its view. If it
+/// reaches none and has the only copy of an update, it waits for a member: one may be reading its
+/// data.
 final class Drains {
-    /// @param needed the events that were delivered at the request
-    private record Draining(Input.Drain request, VectorClock needed) {}
+    private static final class Draining {
+        final Instant deadline;
+        final BooleanSupplier haveRun;
+        final IntConsumer then;
+
+        /// The events that were delivered when the accepted requests had run.
+        @Nullable VectorClock needed;
+
+        Draining(Instant deadline, BooleanSupplier haveRun, IntConsumer then) {
+            this.deadline = deadline;
+            this.haveRun = haveRun;
+            this.then = then;
+        }
+    }
 
     private final ReplicaContext context;
     private final Presence presence;
@@ -29,8 +44,19 @@ final class Drains {
         return open.isEmpty();
     }
 
-    void add(Input.Drain request) {
-        open.add(new Draining(request, context.delivered()));
+    /// @param haveRun whether the accepted requests have run
+    /// @param then gets the number of members that have confirmed
+    void add(Instant deadline, BooleanSupplier haveRun, IntConsumer then) {
+        var drain = new Draining(deadline, haveRun, then);
+        open.add(drain);
+        var _ = needed(drain);
+    }
+
+    private VectorClock needed(Draining drain) {
+        if (drain.needed == null && drain.haveRun.getAsBoolean()) {
+            drain.needed = context.delivered();
+        }
+        return drain.needed == null ? context.delivered() : drain.needed;
     }
 
     void step() {
@@ -41,16 +67,17 @@ final class Drains {
     private boolean answer(Draining drain) {
         var hadClients = context.isReadable() || context.isPaused;
         if (!hadClients || presence.others().isEmpty()) {
-            reply(drain, 0);
+            drain.then.accept(0);
             return true;
         }
+        var needed = needed(drain);
         var reachable = relays.search();
         var obstacles = new ArrayList<String>();
         reachable
                 .clocks()
                 .forEach((member, clock) -> {
                     var has = context.membership().completed(clock);
-                    var lacks = drain.needed().total() - has.meet(drain.needed()).total();
+                    var lacks = needed.total() - has.meet(needed).total();
                     if (lacks > 0) {
                         obstacles.add("%s lacks %d updates".formatted(member.name(), lacks));
                     }
@@ -58,39 +85,37 @@ final class Drains {
         var confirming = reachable.clocks().size() - obstacles.size();
         if (!reachable.isComplete()) {
             obstacles.add("further members may lack updates");
-        } else if (reachable.clocks().isEmpty() && unconfirmed(drain) > 0) {
+        } else if (reachable.clocks().isEmpty() && unconfirmed(needed) > 0) {
             obstacles.add(
                     "no member is reachable, and none has confirmed %d updates of this node; keep its disk, and start it again"
-                            .formatted(unconfirmed(drain)));
+                            .formatted(unconfirmed(needed)));
+        }
+        if (drain.needed == null) {
+            obstacles.add("requests on strong keys are unanswered");
         }
         if (!obstacles.isEmpty()) {
-            if (drain.request().deadline().isAfter(context.now)) {
+            if (drain.deadline.isAfter(context.now)) {
                 return false;
             }
             context.outbox.emit(new Action.DrainExpired(String.join(", ", obstacles)));
         }
-        reply(drain, confirming);
+        drain.then.accept(confirming);
         return true;
     }
 
     /// The events of this replica that no member has reported, without the announcements of its
     /// starts.
-    private long unconfirmed(Draining drain) {
+    private long unconfirmed(VectorClock clock) {
         var confirmed =
                 presence.others().stream()
                         .mapToLong(
                                 member -> context.antiEntropy().reported(member).get(context.self))
                         .reduce(context.stability.stable().get(context.self), Math::max);
-        var needed = drain.needed().get(context.self);
+        var needed = clock.get(context.self);
         var starts =
                 context.runs().runs().stream()
                         .filter(run -> run.from() >= confirmed && run.from() < needed)
                         .count();
         return needed - confirmed - starts;
-    }
-
-    private void reply(Draining drain, int confirming) {
-        context.outbox.emit(
-                new Action.Reply(drain.request().id(), new Response.Acknowledged(confirming)));
     }
 }

@@ -6,9 +6,11 @@ import io.minidote.engine.context.ReplicaContext;
 import io.minidote.replica.Action;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Input;
+import io.minidote.replica.Response;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Decides when a replica catches up, when new connections wait, and when a stopping replica may
@@ -104,10 +106,8 @@ public final class FailoverHandler {
                 isStarting = context.isCatchingUp;
             }
             case Input.Barrier(var id) -> barriers.add(id);
-            case Input.Drain drain -> {
-                isStopping = true;
-                drains.add(drain);
-            }
+            case Input.Fence _, Input.ClientsHeld _ ->
+                    throw new IllegalArgumentException(input + " has another handler");
             case Input.Stalled(var isFreeze) -> {
                 presence.stalled();
                 admitted = null;
@@ -119,6 +119,33 @@ public final class FailoverHandler {
             case Input.Connecting(var peers) -> presence.connecting(peers);
             case Input.Troubled troubled -> isTroubled = troubled.isTroubled();
         }
+    }
+
+    /// Begins the drain of a stop.
+    ///
+    /// @param haveRun whether the requests before it have run
+    public void stop(Input.Drain drain, BooleanSupplier haveRun) {
+        isStopping = true;
+        drains.add(
+                drain.deadline(),
+                haveRun,
+                confirming ->
+                        context.outbox.emit(
+                                new Action.Reply(
+                                        drain.id(), new Response.Acknowledged(confirming))));
+    }
+
+    /// Begins the drain of a replica that has paused for a merge in place.
+    public void drainForMerge(Instant deadline, Runnable then) {
+        drains.add(deadline, () -> true, _ -> then.run());
+    }
+
+    /// Whether clients are served that could move to another member.
+    public boolean hasMovableClients() {
+        return settings != null
+                && context.isReadable()
+                && !isStarting
+                && !presence.others().isEmpty();
     }
 
     private void beginCatchUp() {

@@ -288,7 +288,10 @@ public final class Writer {
     ///
     /// @return whether it is answered
     private boolean tryAgain(BlockedUpdates.Update update) {
-        return execute(update.id(), null, update.expects().again()).isEmpty();
+        var expects = execute(update.id(), null, update.expects().again());
+        expects.ifPresent(
+                it -> context.blockedUpdates.retry(update, it.retry(), context.steadyTime));
+        return expects.isEmpty();
     }
 
     /// Answers a blocked update whose object has not appeared in time. An earlier attempt may have

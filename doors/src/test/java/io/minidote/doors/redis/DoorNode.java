@@ -251,6 +251,11 @@ final class DoorNode implements ReplicaAccess {
     }
 
     @Override
+    public void settle(Consumer<Response> answer) {
+        ask(new Input.Settle(new Asked(answer)));
+    }
+
+    @Override
     public void evaluateWith(Function<Bytes, Intent> intents) {
         replicas.run(this, new Input.Evaluate(intents));
     }

@@ -132,7 +132,9 @@ final class MovingClients {
         }
 
         void sendBeforeStop(SimulatedDoor door) {
-            if (run.has(Feature.BUSY_WRITER) && isAdmitted && connection.equals(Optional.of(door))) {
+            if (run.has(Feature.BUSY_WRITER)
+                    && isAdmitted
+                    && connection.equals(Optional.of(door))) {
                 for (var left = chance.below(5 * MOST_BATCHES); left > 0; left--) {
                     sendBatch(door);
                 }

@@ -539,6 +539,7 @@ final class RunningNode {
             case Action.Adopt(var saved) -> disk.adopt(saved);
             case Action.Save(var saved) -> later(chance.between(50, 20_000), () -> save(saved));
             case Action.MergeInPlace merge -> {
+                door.ifPresent(SimulatedDoor::merges);
                 transfers.close();
                 node.restartAfter(disk.mergeInPlace(merge));
             }

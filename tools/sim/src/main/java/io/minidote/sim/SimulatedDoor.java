@@ -12,6 +12,7 @@ import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.P8Available;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,11 @@ final class SimulatedDoor {
 
     private Action.Admit admit = new Action.Admit(false, false);
     private boolean isDraining;
+
+    private boolean holdsForMerge;
+
+    /// The deadline of the drain before a merge in place.
+    private Instant mergeDeadline = Instant.MIN;
 
     /// The number of [accepted][#accept] requests without an answer.
     private int unanswered;
@@ -109,7 +115,7 @@ final class SimulatedDoor {
     }
 
     boolean isDraining() {
-        return isDraining;
+        return isDraining || holdsForMerge;
     }
 
     /// Runs `then` when a new connection may use data, unless the node stops before.
@@ -182,6 +188,26 @@ final class SimulatedDoor {
                         deadline));
     }
 
+    private void holdForMerge() {
+        waitBegan = isDraining ? waitBegan : run.agenda.micros();
+        mergeDeadline = node.clock().now().plus(DRAIN);
+        run.tell(new Event.BeganDrain(node.self(), DRAIN));
+        var held = new Input.ClientsHeld(mergeDeadline);
+        node.hint(new Input.Settle(new Call(_ -> node.hint(held))));
+        run.agenda.in(
+                DRAIN.toNanos() / 1_000 * 4 / 5,
+                () -> node.door().filter(this::equals).ifPresent(_ -> node.hint(held)));
+    }
+
+    /// The replica ends for a merge in place.
+    void merges() {
+        if (isOpen()
+                && !(holdsForMerge && node.clock().now().isAfter(mergeDeadline))
+                && hasWaits()) {
+            drained(reachable(), node.published().clock());
+        }
+    }
+
     private void drained(List<ReplicaId> members, VectorClock shown) {
         for (var member : members) {
             run.tell(new Event.Waited("drain", node.self(), member, shown.join(answered)));
@@ -218,6 +244,11 @@ final class SimulatedDoor {
         } else if (action instanceof Action.CatchUpExpired(var why)) {
             expired("catch-up", why, waitBegan);
             atStart.clear();
+        } else if (action instanceof Action.HoldClients(var isWanted)) {
+            holdsForMerge = isWanted;
+            if (isWanted) {
+                holdForMerge();
+            }
         } else if (action instanceof Action.Admit decided) {
             admit = decided;
             if (!decided.isCatchingUp()) {

@@ -5,11 +5,16 @@ import static io.minidote.sim.BrokenReplicas.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
+import io.minidote.replica.CallId;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Input;
+import io.minidote.replica.Settings;
+import io.minidote.replica.StepLimit;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.state.SavedState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -69,6 +74,49 @@ class BrokenFailoverTest {
 
     private static SimulationOptions withRestarts(long index) {
         return new SimulationOptions(Setup.RESTARTS_FROM + index, index % 3 == 2 ? 3 : 2, 3_000);
+    }
+
+    private static SimulationOptions withBusyWriter(long index) {
+        return new SimulationOptions(Setup.BUSY_RESTARTS_FROM + index, 3, 5_000);
+    }
+
+    /// The id of a drain that the line takes for a request like any other.
+    private record Disguised(Input.Drain drain) implements CallId {}
+
+    @Test
+    void aDrainPassesAcceptedRequests() {
+        checker("P15 failover")
+                .in(BrokenFailoverTest::withBusyWriter)
+                .from(1)
+                .notices(
+                        new Subject.Maker() {
+                            @Override
+                            public Input.Request queued(Input.Request request) {
+                                return request instanceof Input.Drain drain
+                                        ? new Input.Inspect(new Disguised(drain))
+                                        : request;
+                            }
+
+                            @Override
+                            public Subject make(
+                                    ReplicaId self, Settings settings, SavedState saved) {
+                                return undisguising(Subject.real(self, settings, saved));
+                            }
+                        });
+    }
+
+    private static Subject undisguising(Subject real) {
+        return new Broken(real) {
+            @Override
+            Input input(Input input) {
+                return input instanceof Input.Inspect(Disguised(var drain)) ? drain : input;
+            }
+
+            @Override
+            public List<Action> step(List<Input> inputs, StepLimit limit) {
+                return real.step(inputs.stream().map(this::input).toList(), limit);
+            }
+        };
     }
 
     @Test

@@ -14,7 +14,22 @@ public final class Pause {
         }
     }
 
+    /// The remaining time of a pause without a known end. Its end wakes the clients.
+    private static final long UNKNOWN = Duration.ofSeconds(1).toNanos();
+
     private volatile Optional<Said> said = Optional.empty();
+
+    /// The number of commands that wait for the accepted writes.
+    private volatile int holds;
+
+    /// Holds writes back until [#release].
+    public synchronized void hold() {
+        holds = holds + 1;
+    }
+
+    public synchronized void release() {
+        holds = holds - 1;
+    }
 
     /// Begins a pause. A present pause is extended, never shortened or restricted.
     public synchronized void begin(Duration length, boolean all) {
@@ -32,6 +47,9 @@ public final class Pause {
 
     /// The remaining time of the pause for a request, in nanoseconds; 0 if it may run.
     public long left(boolean writes) {
+        if (writes && holds > 0) {
+            return UNKNOWN;
+        }
         var here = said;
         return here.isPresent() && (writes || here.get().all()) ? here.get().left() : 0;
     }

@@ -16,9 +16,11 @@ public interface Connected extends Command.Caller {
     /// For a follower, which gets a stream of bytes in place of replies.
     Channel channel();
 
-    /// Ends a blocked write with READONLY, and returns whether the writer has got all its writes.
-    /// On the event loop.
-    boolean endWrites();
+    /// Returns whether the replica has received all its begun writes. On the event loop.
+    boolean handOver();
+
+    /// Ends a blocked write with READONLY. On the event loop.
+    void endBlockedWrite();
 
     /// Closes the connection if its client would wait for messages or invalidations in vain,
     /// because the database has moved. On the event loop.
@@ -51,8 +53,8 @@ public interface Connected extends Command.Caller {
     /// Ends the wait of a blocked request, and returns whether there was one. On the event loop.
     boolean unblock(boolean byError);
 
-    /// Refuses all updates that wait behind a script which has been running for too long. On the
-    /// event loop.
+    /// Refuses the updates that wait behind another client's script which has been running for too
+    /// long. On the event loop.
     void refuseBusy();
 
     /// Begins no further request, ends the wait of a blocked one, and closes once all are answered.
@@ -62,9 +64,6 @@ public interface Connected extends Command.Caller {
     /// Does the same outside of a transaction, if an application has connected since this time of
     /// [System#nanoTime]. On the event loop.
     void handBack(long since);
-
-    /// Whether all requests that have begun are answered, or one is blocked. On the event loop.
-    boolean isSettled();
 
     /// Closes if all requests are answered, or if the client does not take the replies. On the
     /// event loop.

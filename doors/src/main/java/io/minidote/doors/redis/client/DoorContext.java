@@ -75,6 +75,7 @@ public final class DoorContext implements ScriptContext {
     private final CommandStats commandStats;
     private volatile Throttle throttle = Throttle.NONE;
     private final Pause pause = new Pause();
+    private final AcceptedWrites acceptedWrites;
     private final Subscriptions subscriptions;
     private final KeyEvents keyEvents;
     private final Invalidations invalidations;
@@ -143,6 +144,7 @@ public final class DoorContext implements ScriptContext {
                         line::hasClients,
                         () -> input.bytes() > options.limits().input() / 8,
                         System::nanoTime);
+        acceptedWrites = new AcceptedWrites(replica, connections.keySet(), pause);
         deleting = new Deleting(options.deleteWins());
         subscriptions = new Subscriptions(replica);
         keyEvents = new KeyEvents(replica, subscriptions);
@@ -222,6 +224,7 @@ public final class DoorContext implements ScriptContext {
             }
         });
         longReads.close();
+        acceptedWrites.close();
     }
 
     // --- components
@@ -334,6 +337,15 @@ public final class DoorContext implements ScriptContext {
 
     public Pause pause() {
         return pause;
+    }
+
+    public AcceptedWrites acceptedWrites() {
+        return acceptedWrites;
+    }
+
+    /// Whether no write may begin, because of a pause or a drain.
+    public boolean holdsWrites() {
+        return pause.left(true) > 0 || replica.failover().isDraining();
     }
 
     public IdleClients idleClients() {

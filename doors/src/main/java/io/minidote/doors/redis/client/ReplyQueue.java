@@ -10,6 +10,7 @@ import io.minidote.replica.Intent;
 import io.netty.channel.Channel;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,9 @@ public final class ReplyQueue {
     private boolean barrier;
 
     private Optional<Held> held = Optional.empty();
+
+    /// The event that the next reply waits for.
+    private @Nullable CompletableFuture<?> delay;
 
     /// Whether the held request waits for the end of CLIENT PAUSE.
     private boolean paused;
@@ -167,11 +171,27 @@ public final class ReplyQueue {
 
     /// Writes the next reply; another thread encodes it if it is long.
     private void write(Answer answer, int protocol) {
-        if (protocol != RespWriter.SILENCE && LongReads.isLong(answer)) {
+        if (delay != null) {
+            writeAfter(delay, answer, protocol);
+        } else if (protocol != RespWriter.SILENCE && LongReads.isLong(answer)) {
             writeInBackground(protocol, () -> answer);
         } else {
             outgoing.write(answer, protocol);
         }
+    }
+
+    /// Lets the reply that is being made, and all later requests, wait for an event. No earlier
+    /// request may be unanswered.
+    public void delayReply(CompletableFuture<?> event) {
+        delay = event;
+    }
+
+    private void writeAfter(CompletableFuture<?> event, Answer answer, int protocol) {
+        delay = null;
+        var waiting = new Pending.Waiting<Answer>(protocol, this::liftBarrier, client::wake);
+        pending.addFirst(waiting);
+        raiseBarrier();
+        var _ = event.whenComplete((_, _) -> waiting.accept(answer));
     }
 
     private void writeInBackground(int protocol, Supplier<Answer> reading) {
@@ -187,9 +207,17 @@ public final class ReplyQueue {
         writeInBackground(client.replyMode().protocol(), reading);
     }
 
-    /// Refuses all updates that wait behind a script which has been running for too long.
+    /// Refuses the updates that wait behind a script which has been running for too long. Those
+    /// behind a begun request wait their turn: the script may be that request.
     public void refuseBusy() {
-        pending.forEach(each -> each.giveUp(Scripts.BUSY));
+        for (var each : pending) {
+            if (!each.ready() && client.door().runningScript().isBusy()) {
+                each.giveUp(Scripts.BUSY);
+            }
+            if (!each.ready()) {
+                break;
+            }
+        }
         client.wake();
     }
 
@@ -299,6 +327,10 @@ public final class ReplyQueue {
     /// [#liftBarrier].
     public void addBarrier(Pending waiting) {
         add(waiting);
+        raiseBarrier();
+    }
+
+    private void raiseBarrier() {
         barrier = true;
         client.clientInfo().waits = true;
         client.door().counters().waiting.incrementAndGet();

@@ -188,6 +188,11 @@ public record Command(
                 || some != null && some.trait() == trait && some.holds().test(context, request);
     }
 
+    /// Whether a request leaves the data as it is, although the writer runs it.
+    public boolean keepsData(ReadContext context, Request request) {
+        return has(Trait.STORES_SCRIPTS) || has(Trait.ONLY_READS, context, request);
+    }
+
     /// Its fact of a kind; null if it has none.
     public <F extends Fact> @Nullable F fact(Class<F> kind) {
         for (var i = 0; i < facts.size(); i++) {

@@ -223,10 +223,27 @@ public final class ClientTransaction {
 
     private void begin(Multi said, Optional<StoredReply> kept) {
         if (said.asksForCopies()) {
-            blockingRequests.count(() -> execute(said, kept));
+            blockingRequests.count(() -> executeWhenAllowed(said, kept));
         } else {
-            execute(said, kept);
+            executeWhenAllowed(said, kept);
         }
+    }
+
+    /// A pause, a drain or MINIDOTE.WRITES OFF may have begun since the checks of EXEC.
+    private void executeWhenAllowed(Multi said, Optional<StoredReply> kept) {
+        var door = client.door();
+        if (!door.holdsWrites() && !door.replica().isReadOnly() || !said.has(this::changesData)) {
+            execute(said, kept);
+        } else if (door.holdsWrites()) {
+            replyQueue.hold(updates::mayBeginWrite, () -> executeWhenAllowed(said, kept));
+        } else {
+            replyQueue.reply(said.talk(said.givenUp(Errors.READ_ONLY)));
+        }
+    }
+
+    private boolean changesData(Command command, Request request) {
+        return command.action() instanceof Command.Action.Write
+                && !command.keepsData(session.readContext(), request);
     }
 
     /// Runs all commands as one intent, or on one view if none changes data. Commands about the

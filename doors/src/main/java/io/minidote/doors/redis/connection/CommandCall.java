@@ -2,6 +2,7 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.access.MoveRefusals;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.client.RedisRoute;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Permissions;
@@ -23,6 +24,9 @@ import java.util.Optional;
 
 /// One command that the writer runs: an update, or a read behind one.
 final class CommandCall extends WriterCall {
+
+    /// The interval at which a write looks whether a pause or a drain has ended.
+    static final Duration WHILE_HELD = Duration.ofMillis(50);
 
     private final RedisRoute route;
     private final Request request;
@@ -79,10 +83,32 @@ final class CommandCall extends WriterCall {
     /// A blocked command needs its rights each time that it is tried.
     private Outcome checkedAgain(Outcome outcome) {
         if (outcome instanceof Outcome.Expects expects) {
-
-            return expects.with(again -> later -> retry(later, again));
+            return expects.with(again -> later -> isHeld() ? held(expects) : retry(later, again));
         }
         return outcome;
+    }
+
+    /// Whether the command changes data when it finds its element.
+    boolean isWrite() {
+        return route.command().manner().flags().contains("write");
+    }
+
+    /// The element may come from another replica while this one must not write. During a drain a
+    /// reader must not see it either.
+    private boolean isHeld() {
+        var door = DoorContext.of(request);
+        return isWrite() ? door.holdsWrites() : door.replica().failover().isDraining();
+    }
+
+    private Outcome held(Outcome.Expects expects) {
+        return checkedAgain(
+                new Outcome.Expects(
+                        expects.objects(),
+                        expects.atMost(),
+                        expects.otherwise(),
+                        expects.again(),
+                        List.of(),
+                        WHILE_HELD));
     }
 
     private Outcome retry(Writing writing, Intent again) {

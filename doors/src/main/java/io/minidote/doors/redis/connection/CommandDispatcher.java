@@ -146,7 +146,7 @@ public final class CommandDispatcher {
         }
         var pause = admission.pause(command, request);
         if (pause.isPresent()) {
-            replyQueue.pause(pause.get(), () -> carryOut(route, request));
+            replyQueue.pause(pause.get(), () -> check(route, request));
         } else {
             carryOut(route, request);
         }

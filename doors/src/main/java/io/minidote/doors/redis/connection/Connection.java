@@ -107,7 +107,9 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
         objectWatch = new ObjectWatch(client, replyQueue, session);
         gate = new ConnectionGate(client, incoming, replyQueue);
         authentication = new Authentication(client, replyQueue, updates, gate);
-        var admission = new RequestChecks(client, gate, session, transaction, this::isSubscriber);
+        var admission =
+                new RequestChecks(
+                        client, replyQueue, gate, session, transaction, this::isSubscriber);
         var reads = new Reads(client, incoming, replyQueue, session, updates, runners);
         dispatcher =
                 new CommandDispatcher(
@@ -226,12 +228,15 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
     }
 
     @Override
-    public boolean endWrites() {
-        if (clientInfo.waits && clientInfo.lastCommand().equals("xread")) {
-            return true;
+    public boolean handOver() {
+        return client.hasLeft() || updates.handOver();
+    }
+
+    @Override
+    public void endBlockedWrite() {
+        if (!clientInfo.lastCommand().equals("xread")) {
+            var _ = updates.unblock(Errors.READ_ONLY);
         }
-        var _ = updates.unblock(Errors.READ_ONLY);
-        return replyQueue.isEmpty() || blockingRequests.areOpen();
     }
 
     @Override
@@ -541,8 +546,8 @@ public final class Connection extends ChannelInboundHandlerAdapter implements Co
                 && !replyQueue.isHolding();
     }
 
-    @Override
-    public boolean isSettled() {
+    /// Whether all requests that have begun are answered, or one is blocked.
+    private boolean isSettled() {
         return replyQueue.isEmpty() || clientInfo.waits;
     }
 

@@ -11,6 +11,7 @@ import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.client.RedisRoute;
+import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Action;
 import io.minidote.doors.redis.command.Errors;
@@ -40,6 +41,7 @@ final class RequestChecks {
     private static final int FEW_WORDS = 1_000;
 
     private final Client client;
+    private final ReplyQueue replyQueue;
     private final ConnectionGate gate;
     private final ClientSession session;
     private final ClientTransaction transaction;
@@ -54,11 +56,13 @@ final class RequestChecks {
 
     RequestChecks(
             Client client,
+            ReplyQueue replyQueue,
             ConnectionGate gate,
             ClientSession session,
             ClientTransaction transaction,
             BooleanSupplier isSubscriber) {
         this.client = client;
+        this.replyQueue = replyQueue;
         this.gate = gate;
         this.session = session;
         this.transaction = transaction;
@@ -172,7 +176,9 @@ final class RequestChecks {
         if (door.replica().isReadOnly() && changesData(command, request)) {
             return Optional.of(Errors.READ_ONLY);
         }
+        // Behind an unanswered request, ReplyQueue.refuseBusy decides.
         if (door.runningScript().isBusy()
+                && replyQueue.isEmpty()
                 && writes(command)
                 && !command.manner().flags().contains("allow_busy")) {
             return Optional.of(Scripts.BUSY);
@@ -236,9 +242,7 @@ final class RequestChecks {
         if (command.has(Trait.RUNS_TRANSACTION)) {
             return transaction.hasQueued(this::changesData);
         }
-        return writes(command)
-                && !command.has(Trait.STORES_SCRIPTS)
-                && !command.has(Trait.ONLY_READS, session.readContext(), request);
+        return writes(command) && !command.keepsData(session.readContext(), request);
     }
 
     /// Whether CLIENT PAUSE holds a request back. If so, the connection is woken at its end.

@@ -138,6 +138,11 @@ final class StrongUpdates implements Asker {
     }
 
     @Override
+    public boolean holdsWrites() {
+        return client.door().holdsWrites();
+    }
+
+    @Override
     public void later(Duration delay, Runnable task) {
         Runnable guarded =
                 () -> {

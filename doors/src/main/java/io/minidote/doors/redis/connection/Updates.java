@@ -52,6 +52,8 @@ public final class Updates {
     /// Its reply if no element arrives.
     private Answer withoutElement = Answer.NO_ARRAY;
 
+    private boolean wakesLater;
+
     /// Null while no key is strong.
     private @Nullable StrongUpdates strong;
 
@@ -79,14 +81,37 @@ public final class Updates {
         return strong;
     }
 
-    /// Begins a request when no earlier one is at the leader or waits for it.
+    /// Begins a write when no earlier one is at the leader or waits for it.
     private void afterStrong(Runnable begin) {
         replyQueue.sendBatch();
-        if (strong == null) {
-            begin.run();
-        } else {
-            replyQueue.hold(strong::isIdle, begin);
+        replyQueue.hold(() -> isStrongIdle() && mayBeginWrite(), begin);
+    }
+
+    private boolean isStrongIdle() {
+        return strong == null || strong.isIdle();
+    }
+
+    /// Whether a write may begin that has waited since its checks. If not, the connection is woken
+    /// later.
+    boolean mayBeginWrite() {
+        var isHeld = client.door().holdsWrites();
+        if (isHeld && !wakesLater) {
+            wakesLater = true;
+            var _ =
+                    client.later(
+                            CommandCall.WHILE_HELD,
+                            () -> {
+                                wakesLater = false;
+                                client.wake();
+                            });
         }
+        return !isHeld;
+    }
+
+    /// Returns whether the replica has received all begun writes.
+    boolean handOver() {
+        replyQueue.sendBatch();
+        return !client.replica().isWaiting() && isStrongIdle();
     }
 
     // --- batches
@@ -252,6 +277,10 @@ public final class Updates {
     }
 
     private void block(CommandCall call, Intent intent, Optional<StoredReply> kept) {
+        if (call.isWrite() && client.door().replica().isReadOnly()) {
+            replyQueue.reply(Errors.READ_ONLY);
+            return;
+        }
         withoutElement = Answer.NO_ARRAY;
         var waiting =
                 waiting(response -> {
@@ -337,6 +366,7 @@ public final class Updates {
         }
         var waiting = waiting(response -> replyQueue.liftBarrier(updated(response)));
         replyQueue.addBarrier(waiting);
+        var ended = client.door().acceptedWrites().beginFlush();
         new DatabaseFlush(
                         client.lastingReplica(),
                         thread,
@@ -345,7 +375,7 @@ public final class Updates {
                         buckets,
                         request.deleting(),
                         client.door().invalidations(),
-                        waiting)
+                        waiting.andThen(_ -> ended.run()))
                 .begin();
     }
 

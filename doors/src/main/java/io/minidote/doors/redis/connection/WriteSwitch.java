@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.clock.VectorClock;
-import io.minidote.doors.redis.client.Connected;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Errors;
@@ -10,13 +10,11 @@ import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.move.MoveStep;
 import io.minidote.replica.ClientCallback;
-import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 
 /// MINIDOTE.WRITES: ends the writes of a node's clients, so that another server can take over.
 public final class WriteSwitch {
@@ -27,12 +25,12 @@ public final class WriteSwitch {
                             "minidote.writes ON|OFF",
                             Command.Manner.SAVES,
                             "After OFF, this node refuses writes until ON, also after a restart. Redis clients get `READONLY`. "
-                                    + "OFF is answered when the writes that had begun are done.",
+                                    + "OFF takes effect behind all accepted writes.",
                             ConnectionStep.of(WriteSwitch::set).withData(),
                             Trait.OF_TOOLS);
 
-    private static final Duration AGAIN = Duration.ofMillis(1);
-    private static final int ATTEMPTS = 10_000;
+    /// Accepted writes that take longer are refused like later ones.
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private WriteSwitch() {}
 
@@ -43,66 +41,44 @@ public final class WriteSwitch {
             return;
         }
         var reply = connection.blockingRequests().barrier();
+        var answer =
+                isOff
+                        ? connection.door().acceptedWrites().holding(() -> endWrites(connection))
+                        : store(connection, false).thenApply(Errors::of);
+        var _ = answer.thenAccept(reply);
+    }
+
+    private static CompletableFuture<Answer> endWrites(Connection connection) {
+        var door = connection.door();
+        return door.acceptedWrites()
+                .settle()
+                .completeOnTimeout(null, PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(_ -> store(connection, true))
+                .thenCompose(response ->
+                        response instanceof Response.Updated
+                                ? endWaits(door)
+                                : CompletableFuture.completedFuture(Errors.of(response)));
+    }
+
+    /// HTTP and Java are not held, so the group of strong keys may have got further writes.
+    private static CompletableFuture<Answer> endWaits(DoorContext door) {
+        door.connections().forEach(each -> each.thread().execute(each::endBlockedWrite));
+        return door.acceptedWrites().settle().thenApply(_ -> Answer.OK);
+    }
+
+    private static CompletableFuture<Response> store(Connection connection, boolean isOff) {
+        var response = new CompletableFuture<Response>();
         var replica = connection.door().replica();
-        replica.update(
-                VectorClock.EMPTY,
-                Instant.now().plus(AGAIN.multipliedBy(ATTEMPTS)),
-                MoveStep.readOnly(isOff),
-                new ClientCallback(
-                        connection.channel(),
-                        response -> {
-                            if (isOff && response instanceof Response.Updated) {
-                                connection.thread().execute(() -> awaitWrites(connection, reply));
-                            } else {
-                                reply.accept(Errors.of(response));
-                            }
-                        }));
-        replica.flush();
-    }
-
-    /// The writer takes no further write, but the group of strong keys may still have some.
-    private static void awaitWrites(Connection connection, Consumer<Answer> reply) {
-        var others =
-                connection.door().connections().stream()
-                        .filter(each -> each != connection)
-                        .map(each -> {
-                            var done = new CompletableFuture<Answer>();
-                            each.thread().execute(() -> awaitReplies(each, done, ATTEMPTS));
-                            return done;
-                        })
-                        .toArray(CompletableFuture<?>[]::new);
-        var _ =
-                CompletableFuture.allOf(others)
-                        .thenCompose(_ -> awaitGroup(connection.door().replica()))
-                        .exceptionally(_ ->
-                                Answer.error(
-                                        "writes are refused, but some clients still have unanswered requests"))
-                        .thenAccept(reply);
-    }
-
-    /// A blocked pop is ended, because a push at another node would let it write.
-    private static void awaitReplies(
-            Connected connection, CompletableFuture<Answer> done, int attempts) {
-        if (connection.endWrites()) {
-            done.complete(Answer.OK);
-        } else if (attempts == 0) {
-            done.cancel(false);
-        } else {
-            var _ =
-                    connection
-                            .channel()
-                            .eventLoop()
-                            .schedule(
-                                    () -> awaitReplies(connection, done, attempts - 1),
-                                    AGAIN.toNanos(),
-                                    TimeUnit.NANOSECONDS);
-        }
-    }
-
-    /// Follows the strong writes of HTTP and Java. Without a quorum none of them is acknowledged.
-    private static CompletableFuture<Answer> awaitGroup(ReplicaAccess replica) {
-        var done = new CompletableFuture<Answer>();
-        replica.newest(_ -> done.complete(Answer.OK));
-        return done;
+        connection
+                .thread()
+                .execute(() -> {
+                    replica.update(
+                            VectorClock.EMPTY,
+                            Instant.now().plus(PATIENCE),
+                            MoveStep.readOnly(isOff),
+                            new ClientCallback(connection.channel(), response::complete));
+                    replica.flush();
+                });
+        return response;
     }
 }

@@ -65,11 +65,12 @@ public final class ClientCommands {
                             "Closes connections and returns their number.",
                             ClientCommands::kill,
                             Trait.FOR_KNOWN_USERS),
-                    CLIENT.talk(
+                    CLIENT.flow(
                             "client|pause milliseconds [WRITE|ALL]",
                             Manner.ADMINISTERS,
                             "Pauses all clients, or those that write, for some time.",
-                            ClientCommands::pause,
+                            ConnectionStep.alone(ClientCommands::pause)
+                                    .queued(ClientCommands::pause),
                             Trait.FOR_KNOWN_USERS),
                     CLIENT.talk(
                             "client|unpause",
@@ -315,7 +316,11 @@ public final class ClientCommands {
                     "timeout is at most %d milliseconds"
                             .formatted(BlockingRequests.LONGEST.toMillis()));
         }
-        connection.door().pause().begin(Duration.ofMillis(millis.getAsLong()), mode.equals("ALL"));
+        var door = connection.door();
+        Runnable begin =
+                () -> door.pause().begin(Duration.ofMillis(millis.getAsLong()), mode.equals("ALL"));
+        var writes = door.acceptedWrites();
+        connection.replyQueue().delayReply(writes.holding(() -> writes.settle().thenRun(begin)));
         return Answer.OK;
     }
 }

@@ -117,6 +117,8 @@ public final class StrongWait {
             answer.accept(response);
         } else if (asker.hasLeft()) {
             endWithoutElement();
+        } else if (asker.holdsWrites()) {
+            asker.later(PAUSE, this::tryAgain);
         } else {
             asker.replica()
                     .strong(

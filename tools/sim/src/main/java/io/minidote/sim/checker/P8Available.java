@@ -1,6 +1,7 @@
 package io.minidote.sim.checker;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.Move;
 import io.minidote.transaction.Transaction;
@@ -105,6 +106,7 @@ public final class P8Available extends Checker {
                                     || (why.startsWith("catching up")
                                                     || why.endsWith("the latest of this replica"))
                                             && isEarly(at, request)
+                                    || why.equals(Input.Drain.REFUSAL) && drains.containsKey(at)
                                     || why.equals(Move.HELD) && request.mayBeHeld(),
                             "%s had been complete, and answered %s with %s",
                             at,
