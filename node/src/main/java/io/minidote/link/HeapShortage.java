@@ -8,6 +8,10 @@ public final class HeapShortage {
 
     private static final long PAUSE_NANOS = 50_000_000;
 
+    static {
+        LockSupport.parkNanos(0); // the first use of a class needs heap
+    }
+
     private HeapShortage() {}
 
     /// A task that begins again after an [OutOfMemoryError], until its thread is interrupted. The

@@ -1,7 +1,10 @@
 package io.minidote.runtime;
 
+import io.minidote.budget.Claim;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFile;
+import io.minidote.storage.DiskFull;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -14,10 +17,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// A folder of files in memory, which ends with the process. Zeros that were never overwritten take
-/// no room.
+/// no room. The disk is full for a growing file if the heap is.
 final class MemoryDisk implements Disk {
 
     private static final int PAGE = 64 << 10;
+
+    /// A growing file asks for heap in steps of this size.
+    private static final int STEP = 1 << 20;
 
     private final String name;
     private final Map<String, Content> files = new TreeMap<>();
@@ -155,6 +161,12 @@ final class MemoryDisk implements Disk {
 
         @Override
         public void write(long at, ByteBuffer from) throws IOException {
+            var size = content().size();
+            var end = at + from.remaining();
+            if (end / STEP > size / STEP
+                    && !ProcessMemory.BUDGET.fits(Claim.REQUEST, end - size + STEP)) {
+                throw new DiskFull("a file in the heap", end - size);
+            }
             content().write(at, from);
         }
 

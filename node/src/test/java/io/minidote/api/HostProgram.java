@@ -59,8 +59,8 @@ final class HostProgram {
     }
 
     static void main(String[] args) throws Exception {
+        var program = new HostProgram(open(args[1], Path.of(args[2])));
         try {
-            var program = new HostProgram(open(args[1], Path.of(args[2])));
             switch (args[0]) {
                 case "overwrites" -> program.overwrite();
                 case "garbage" -> program.makeGarbage();
@@ -73,6 +73,8 @@ final class HostProgram {
             IO.println("done");
         } catch (Throwable failed) {
             try {
+                program.own.clear();
+                program.nodes.forEach(it -> it.node().failure().ifPresent(failed::addSuppressed));
                 failed.printStackTrace(System.out);
             } finally {
                 Runtime.getRuntime().halt(1);
@@ -275,7 +277,7 @@ final class HostProgram {
                 chain = new Object[] {chain, new byte[size]};
             } catch (OutOfMemoryError _) {
                 size /= 32;
-                until = size == 0 && until == 0 ? System.nanoTime() + nanos : until;
+                until = size < 32 && until == 0 ? System.nanoTime() + nanos : until;
             }
         }
     }
