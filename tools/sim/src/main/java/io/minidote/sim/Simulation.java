@@ -215,6 +215,7 @@ public final class Simulation {
         stopClients();
         strongOperator.ifPresent(it -> it.stop(faultInjector.everyLinkWorks()));
         awaitQuiet();
+        tightMemory.stop();
         if (faultInjector.everyLinkWorks() && quiet() && simultaneousCommands.scaleDown()) {
             runFor(LAST_REPORTS_MICROS);
             awaitQuiet();

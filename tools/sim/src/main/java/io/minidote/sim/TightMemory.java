@@ -43,6 +43,7 @@ final class TightMemory {
     private final Chance chance;
     private long ballastUntil;
     private int waited;
+    private boolean isStopped;
 
     TightMemory(Run run, Nodes nodes) {
         this.run = run;
@@ -66,12 +67,20 @@ final class TightMemory {
         }
     }
 
+    /// The nodes have converged. A later restart would end a leave.
+    void stop() {
+        isStopped = true;
+    }
+
     boolean isDone() {
         return run.agenda.micros() >= ballastUntil;
     }
 
     /// Looks at the nodes whose data no other node covers.
     private void review() {
+        if (isStopped) {
+            return;
+        }
         run.agenda.in(REVIEW_MICROS, this::review);
         var byProgress =
                 nodes.stream()
