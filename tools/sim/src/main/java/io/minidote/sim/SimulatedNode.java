@@ -605,10 +605,6 @@ final class SimulatedNode {
             List<Mark> known,
             BiFunction<CallId, Instant, Input.Request> input,
             Asker asker) {
-        if (process.isFrozen()) {
-            process.run(() -> ask(session, kind, atLeast, timeout, id, marks, known, input, asker));
-            return;
-        }
         if (running.isEmpty()) {
             asker.lost();
             return;
