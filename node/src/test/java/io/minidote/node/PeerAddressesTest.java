@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Nodes with wrong or changed addresses, over TCP.
 @Tag("slow")
@@ -72,6 +74,17 @@ class PeerAddressesTest extends ClusterScenario {
         var listed = JSON.readTree(told(b, "status", "--json")).get("unreachable").get(0);
         assertThat(listed.get("node").stringValue()).isEqualTo("b");
         assertThat(listed.get("at").stringValue()).isEqualTo("" + closed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void bothSidesNameTheWrongAddressOfTheJoinedNode(boolean areBothWrong) throws IOException {
+        var a = open("a", first, closed);
+        var b = open("b", second, areBothWrong ? place() : second, first);
+
+        awaitStatus(a, "b is running, but does not connect to this node at " + closed);
+        awaitStatus(b, "a is running, but this node cannot connect to it at " + closed);
+        assertThat(b.serving()).asString().doesNotContain("waiting for a node at");
     }
 
     @Test
