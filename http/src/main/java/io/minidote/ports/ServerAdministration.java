@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 /// Replies to requests of Redis clients about the server: `MINIDOTE.ADMIN`, and the parts of INFO
@@ -97,6 +98,26 @@ public final class ServerAdministration implements Admin, NodeInfo {
     @Override
     public Optional<String> substitute() {
         return node.readiness().substitute();
+    }
+
+    @Override
+    public Optional<String> writableMember() {
+        return node.isStarted() ? node.readiness().writableMember() : Optional.empty();
+    }
+
+    @Override
+    public CompletableFuture<?> findWritableMember() {
+        return node.readiness().findWritableMember();
+    }
+
+    @Override
+    public void referClients() {
+        node.readiness().referClients();
+    }
+
+    @Override
+    public boolean hasReferredClients() {
+        return node.readiness().hasReferredClients();
     }
 
     @Override

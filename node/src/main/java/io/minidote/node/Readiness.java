@@ -15,14 +15,12 @@ import io.minidote.runtime.DiskWatch;
 import io.minidote.runtime.FailoverGate;
 import io.minidote.runtime.Loop;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 
 /// The list of reasons why clients should avoid this node. Health checks, Sentinel replies, the
 /// status and the metrics all show it. For any thread: it needs no turn of the loop, which may be
@@ -45,11 +43,8 @@ public final class Readiness {
     /// A node that has just begun to serve gives the members this long to report their health.
     private static final int CHECKS_FOR_ANSWERS = 3;
 
-    /// The time for which an answer of a member counts.
-    private static final Duration VALID = Duration.ofSeconds(3);
-
-    /// @param at by [System#nanoTime]
-    private record Healthy(String name, String redisAddress, long at) {}
+    /// A node lacks copies for a moment when a member restarts.
+    private static final int CHECKS_WITHOUT_COPIES = 2;
 
     private final NodeRuntime node;
     private final Loop loop;
@@ -57,14 +52,13 @@ public final class Readiness {
     private final IndexRebuilds indexes;
     private final DiskWatch disk;
     private final String path;
-
-    /// The latest answers, by the names of the members.
-    private final Map<String, Healthy> healthy = new ConcurrentHashMap<>();
+    private final MemberHealth members;
 
     /// The numbers of consecutive checks with each condition.
     private final AtomicLong fullDisk = new AtomicLong();
 
     private final AtomicLong fullMemory = new AtomicLong();
+    private final AtomicLong withoutCopies = new AtomicLong();
     private final AtomicLong serving = new AtomicLong();
 
     private volatile boolean lacksDiskForState;
@@ -79,6 +73,7 @@ public final class Readiness {
         this.failover = failover;
         this.indexes = indexes;
         loop = node.loop;
+        members = new MemberHealth(node);
         path = node.storage.log().path("");
     }
 
@@ -90,8 +85,7 @@ public final class Readiness {
     /// The reasons why this node is not ready; none if it is.
     public List<Unready> reasons() {
         var mayHaveHealthyMember =
-                healthyMembers().findAny().isPresent()
-                        || serving.get() < CHECKS_FOR_ANSWERS && isConnected();
+                members.isAnyHealthy() || serving.get() < CHECKS_FOR_ANSWERS && isConnected();
         return conditions().entrySet().stream()
                 .filter(each -> mayHaveHealthyMember || !each.getKey().needsHealthyMember())
                 .map(each -> new Unready(each.getKey(), each.getValue()))
@@ -168,13 +162,42 @@ public final class Readiness {
                 .isPresent();
     }
 
-    /// Whether this node is not ready, and its clients have a better one. Any connected member is
-    /// better than a hanging disk, also one whose release does not report its health.
+    /// Whether this node is not ready or refuses writes, and its clients have a better one. Any
+    /// connected member is better than a hanging disk, also one whose release does not report its
+    /// health. A member that refuses writes is better only than a node with a grave reason.
     public boolean shouldClientsLeave() {
-        if (healthyMembers().findAny().isPresent()) {
-            return trouble().isPresent();
+        if (members.isAnyWritable()) {
+            return writableMember().isPresent() || trouble().isPresent();
         }
-        return diskHangs() && isConnected();
+        return diskHangs() && isConnected()
+                || members.isAnyHealthy()
+                        && reasons().stream().anyMatch(it -> !it.kind().needsHealthyMember());
+    }
+
+    /// The [#substitute], if this node refuses writes. It stays ready, because it serves reads.
+    public Optional<String> writableMember() {
+        return refusesWrites() ? substitute() : Optional.empty();
+    }
+
+    /// A move is no such case: it holds the writes at all members.
+    private boolean refusesWrites() {
+        return node.view().move().isReadOnly(node.name)
+                || withoutCopies.get() >= CHECKS_WITHOUT_COPIES;
+    }
+
+    /// Asks the members now, so that [#writableMember] is known when the result completes.
+    public CompletableFuture<?> findWritableMember() {
+        return members.askAndWait(isHealthy());
+    }
+
+    /// Notes that Sentinel clients were sent to the [#substitute].
+    public void referClients() {
+        members.refer();
+    }
+
+    /// Whether another member has sent Sentinel clients here.
+    public boolean hasReferredClients() {
+        return members.hasReferredClients();
     }
 
     private boolean isConnected() {
@@ -183,18 +206,10 @@ public final class Readiness {
                 .anyMatch(LinkStatus.Peer::connected);
     }
 
-    /// The `host:port` of the Redis port of a healthy member: that with the lowest name, so that
-    /// all connections of a client move to the same one.
+    /// The `host:port` of the Redis port of a healthy member that takes writes: that with the
+    /// lowest name, so that all connections of a client move to the same one.
     public Optional<String> substitute() {
-        return healthyMembers()
-                .filter(member -> !member.redisAddress().isEmpty())
-                .min(Comparator.comparing(Healthy::name))
-                .map(Healthy::redisAddress);
-    }
-
-    private Stream<Healthy> healthyMembers() {
-        var now = System.nanoTime();
-        return healthy.values().stream().filter(member -> now - member.at() < VALID.toNanos());
+        return members.substitute();
     }
 
     private boolean isHealthy() {
@@ -205,16 +220,12 @@ public final class Readiness {
     }
 
     void disconnected(String peer) {
-        healthy.remove(peer);
+        members.disconnected(peer);
     }
 
     void told(String peer, PeerMessage.Health health) {
-        if (health.isHealthy()) {
-            healthy.put(peer, new Healthy(peer, health.redisAddress(), System.nanoTime()));
-            return;
-        }
-        healthy.remove(peer);
-        if (isHealthy()) {
+        members.told(peer, health);
+        if (!health.isHealthy() && isHealthy() && !refusesWrites()) {
             node.send(peer, new PeerMessage.Health(true, redisAddress));
         }
     }
@@ -232,8 +243,12 @@ public final class Readiness {
                 count(fullMemory, lacksMemory());
                 lacksDiskForState = lacksDisk();
                 count(serving, node.isComplete());
-                if (!isHealthy()) {
-                    askMembers();
+                count(
+                        withoutCopies,
+                        loop.status().flatMap(it -> it.copies().shortage()).isPresent());
+                var isHealthy = isHealthy();
+                if (!isHealthy || refusesWrites()) {
+                    members.ask(isHealthy);
                 }
                 // The replica knows by itself that it loads or was frozen.
                 var trouble =
@@ -260,18 +275,5 @@ public final class Readiness {
 
     private static void count(AtomicLong checks, boolean holds) {
         checks.set(holds ? checks.get() + 1 : 0);
-    }
-
-    private void askMembers() {
-        loop.status()
-                .ifPresent(status -> {
-                    for (var member : status.membership().remaining()) {
-                        if (!member.equals(status.self())
-                                && status.upgrade().acceptedBy(member)
-                                        >= PeerMessage.Health.LEVEL) {
-                            node.send(member.name(), new PeerMessage.Health(false, ""));
-                        }
-                    }
-                });
     }
 }

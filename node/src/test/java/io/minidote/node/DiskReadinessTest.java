@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.clock.VectorClock;
 import io.minidote.link.MemoryNetwork;
 import io.minidote.link.PeerAddress;
+import io.minidote.move.MoveStep;
 import io.minidote.replica.Response;
 import java.io.IOException;
 import java.util.List;
@@ -89,6 +90,20 @@ class DiskReadinessTest {
             }
             assertThat(Nodes.join(update)).isInstanceOf(Response.Updated.class);
             await().atMost(LONG).until(() -> a.readiness().trouble().isEmpty());
+        }
+    }
+
+    @Test
+    void aMemberThatRefusesWritesIsHealthyButNoSubstitute() throws IOException {
+        try (var a = open(diskOfA);
+                var b = open(diskOfB)) {
+            awaitCluster(a, b);
+            Nodes.run(b, VectorClock.EMPTY, MoveStep.readOnly(true));
+            fill(a, diskOfA);
+            await().atMost(LONG).until(() -> a.readiness().trouble().isPresent());
+            assertThat(a.readiness().substitute()).isEmpty();
+            assertThat(a.readiness().shouldClientsLeave()).isFalse();
+            assertThat(b.readiness().shouldClientsLeave()).isFalse();
         }
     }
 

@@ -27,7 +27,6 @@ final class ConnectionGate {
     /// The epoch in which the connection was last admitted.
     private int admitted = -1;
 
-    private boolean isOfTool;
     private boolean isHandedBack;
 
     ConnectionGate(Client client, Incoming incoming, ReplyQueue replyQueue) {
@@ -38,7 +37,9 @@ final class ConnectionGate {
     }
 
     void began(Command command) {
-        isOfTool |= command.has(Trait.OF_TOOLS);
+        if (command.has(Trait.OF_TOOLS)) {
+            client.clientInfo().isTool = true;
+        }
     }
 
     boolean isAdmitted() {
@@ -67,7 +68,7 @@ final class ConnectionGate {
     /// requests run if their client is still connected.
     void await(RedisRoute route, Runnable begin) {
         if (failover.hasJustFrozen(connectedAt)
-                && !isOfTool
+                && !client.clientInfo().isTool
                 && !(route.isRead() && incoming.isEmpty())) {
             client.endWhileClientSends();
             return;
@@ -111,6 +112,6 @@ final class ConnectionGate {
 
     /// Whether the connection has to close between two requests.
     boolean isHandedBack() {
-        return isHandedBack && !isOfTool;
+        return isHandedBack && !client.clientInfo().isTool;
     }
 }

@@ -36,7 +36,10 @@ public sealed interface Greeting {
             told.put(
                     "mode",
                     Answer.bulk(client.door().options().cluster() ? "cluster" : "standalone"));
-            told.put("role", Answer.bulk("master"));
+            var isReplica =
+                    !client.door().options().cluster()
+                            && client.door().nodeInfo().writableMember().isPresent();
+            told.put("role", Answer.bulk(isReplica ? "replica" : "master"));
             told.put("modules", client.door().commands().modules());
             var shards = client.door().shards();
             if (shards != null) {

@@ -63,7 +63,9 @@ public final class WriteSwitch {
     /// HTTP and Java are not held, so the group of strong keys may have got further writes.
     private static CompletableFuture<Answer> endWaits(DoorContext door) {
         door.connections().forEach(each -> each.thread().execute(each::endBlockedWrite));
-        return door.acceptedWrites().settle().thenApply(_ -> Answer.OK);
+        // Sentinel clients that ask after the OK get a writable member.
+        var found = door.nodeInfo().findWritableMember();
+        return door.acceptedWrites().settle().thenCombine(found, (_, _) -> Answer.OK);
     }
 
     private static CompletableFuture<Response> store(Connection connection, boolean isOff) {

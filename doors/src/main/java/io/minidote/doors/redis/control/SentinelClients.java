@@ -1,10 +1,12 @@
 package io.minidote.doors.redis.control;
 
+import io.minidote.base.Bytes;
 import io.minidote.doors.redis.client.Connected;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.statistics.ClientInfo;
 import io.minidote.doors.sockets.ClientLoops;
 import io.minidote.replica.ReplicaAccess;
+import io.minidote.transaction.Announcement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -13,10 +15,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// Leads the clients of Sentinels away from a node that is not ready.
+/// Leads the clients of Sentinels away from a node that is not ready or refuses writes.
 ///
 /// Such a client asks for the master only when it connects. So its connections are closed once.
-/// They look like any others: all connections from a host that has asked are closed.
+/// They look like any others: all connections from a host that has asked are closed, except those
+/// of tools. If another member has sent clients here, their hosts are unknown, and all count.
 public final class SentinelClients {
     public static final Duration CHECK_EVERY = Duration.ofMillis(500);
 
@@ -29,9 +32,14 @@ public final class SentinelClients {
     /// The libraries that don't try the next Sentinel if one knows no master.
     private static final List<String> NEED_AN_ADDRESS = List.of("lettuce", "jedis");
 
+    private static final Bytes SWITCH = Bytes.of("+switch-master");
+
     private final DoorContext door;
     private final Set<String> hosts = ConcurrentHashMap.newKeySet();
     private boolean haveLeft;
+
+    /// The address of this node as the last client that asked has it.
+    private volatile String own = "";
 
     private SentinelClients(DoorContext door) {
         this.door = door;
@@ -47,29 +55,61 @@ public final class SentinelClients {
         if (hosts.size() < MOST_HOSTS) {
             hosts.add(client.remoteHost());
         }
-        if (!door.nodeInfo().shouldClientsLeave()) {
+        own = client.local();
+        var node = door.nodeInfo();
+        if (!node.shouldClientsLeave()) {
             return Optional.of(client.local());
         }
-        var library = client.libraryName.toLowerCase(Locale.ROOT);
-        return door.nodeInfo()
-                .substitute()
-                .filter(_ -> NEED_AN_ADDRESS.stream().anyMatch(library::startsWith));
+        var other =
+                node.writableMember().or(() -> node.substitute().filter(_ -> needsAddress(client)));
+        other.ifPresent(_ -> node.referClients());
+        return other;
     }
 
-    /// Closes the connections if the node has just ceased to be ready. On the standby loop.
+    static boolean needsAddress(ClientInfo client) {
+        var library = client.libraryName.toLowerCase(Locale.ROOT);
+        return NEED_AN_ADDRESS.stream().anyMatch(library::startsWith);
+    }
+
+    /// Closes the connections if the node has just ceased to suit its clients. On the standby loop.
     public void check(ClientLoops loops) {
         // A node that loads refuses its clients anyway, and `rebuild` waits on its connection.
         var leave =
                 door.replica().serving() instanceof ReplicaAccess.Serving.Yes
                         && door.nodeInfo().shouldClientsLeave();
         if (leave && !haveLeft) {
+            door.nodeInfo().substitute().ifPresent(this::announce);
+            var isAnyHost = hosts.size() >= MOST_HOSTS || door.nodeInfo().hasReferredClients();
             door.connections().stream()
-                    .filter(each ->
-                            hosts.size() >= MOST_HOSTS
-                                    || hosts.contains(each.clientInfo().remoteHost()))
+                    .filter(each -> !each.clientInfo().isTool)
+                    .filter(each -> isAnyHost || hosts.contains(each.clientInfo().remoteHost()))
                     .forEach(each -> close(each, loops));
         }
         haveLeft = leave;
+    }
+
+    /// Tells the subscribers at this node of the new master. Other nodes name other masters, so the
+    /// event is not replicated.
+    private void announce(String master) {
+        if (door.subscriptions().audience(SWITCH) == 0) {
+            return;
+        }
+        door.nodeInfo().referClients();
+        var old =
+                own.isEmpty()
+                        ? door.address().getHostString() + ":" + door.address().getPort()
+                        : own;
+        for (var name : door.masterNames()) {
+            var text =
+                    String.join(
+                            " ",
+                            name,
+                            Role.host(old),
+                            Role.port(old),
+                            Role.host(master),
+                            Role.port(master));
+            door.subscriptions().announce(new Announcement(SWITCH, Bytes.of(text)));
+        }
     }
 
     private static void close(Connected connection, ClientLoops loops) {

@@ -104,9 +104,9 @@ public final class ServerCommands {
                             Trait.FOR_STORED_USERS),
                     SERVER.talk(
                             "role",
-                            "Returns master, because each replica accepts writes, and the number of "
-                                    + "its updates.",
-                            ServerCommands::role,
+                            "Returns master and the number of this replica's updates; slave if it "
+                                    + "refuses writes and another member takes them.",
+                            (connection, _) -> Role.answer(connection.door()),
                             Fact.categories("admin")),
                     SERVER.talk(
                             "monitor",
@@ -230,11 +230,6 @@ public final class ServerCommands {
     private static ConnectionStep saving(String reply) {
         var begun = new Answer.Status(reply);
         return ConnectionStep.waiting((waits, request) -> waits.save(request, begun)).withData();
-    }
-
-    private static Answer role(Connection connection, Request request) {
-        var offset = connection.door().replica().view().clock().total();
-        return Answer.many(Answer.bulk("master"), Answer.number(offset), Answer.NOTHING);
     }
 
     private static Answer version(Connection connection, Request request) {

@@ -231,7 +231,7 @@ final class ServerInfo {
                     door.commands().all().forEach(command -> putLatency(lines, command, door));
             case "cluster" -> lines.put("cluster_enabled", door.options().cluster() ? "1" : "0");
             case "replication" -> {
-                lines.put("role", "master");
+                Role.describe(door, lines::put);
                 FollowerCommands.describe(door, lines::put);
             }
             case "keyspace" -> {

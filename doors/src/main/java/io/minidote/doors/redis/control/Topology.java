@@ -125,7 +125,7 @@ public final class Topology {
                     SENTINEL.talk(
                             "sentinel subcommand [argument …]",
                             Manner.CONTAINS,
-                            "Names this node as the master, while it is ready: GET-MASTER-ADDR-BY-NAME,"
+                            "Names this node as the master, while it is ready and takes writes: GET-MASTER-ADDR-BY-NAME,"
                                     + " MASTERS, MASTER, REPLICAS, SENTINELS, CKQUORUM.",
                             Topology::sentinel),
                     SERVER.container("module", "Lists modules."),
@@ -172,21 +172,20 @@ public final class Topology {
     // --- where this replica is
 
     private static List<Answer> hostAndPort(String address) {
-        var colon = address.lastIndexOf(':');
-        return List.of(
-                Answer.bulk(address.substring(0, colon)),
-                Answer.bulk(address.substring(colon + 1)));
+        return List.of(Answer.bulk(Role.host(address)), Answer.bulk(Role.port(address)));
     }
 
-    private static Optional<List<Answer>> masterAddress(Connection connection) {
-        return SentinelClients.of(connection.door())
-                .master(connection.clientInfo())
-                .map(Topology::hostAndPort);
+    private static Optional<String> masterAddress(Connection connection) {
+        return SentinelClients.of(connection.door()).master(connection.clientInfo());
     }
 
     /// Forty digits, as in Redis, that follow from where the door listens.
     private static String id(Connection connection) {
-        var seed = connection.clientInfo().local().hashCode() & 0xffffffffL;
+        return id(connection.clientInfo().local());
+    }
+
+    private static String id(String address) {
+        var seed = address.hashCode() & 0xffffffffL;
         return String.format(Locale.ROOT, "%08x", seed).repeat(5);
     }
 
@@ -275,17 +274,17 @@ public final class Topology {
             case "MASTERS" ->
                     new Answer.Many(
                             connection.door().masterNames().stream()
-                                    .map(name -> master(connection, name))
+                                    .map(name -> master(connection, name, false))
                                     .toList());
             case "MYID" -> Answer.bulk(id(connection));
             case "GET-MASTER-ADDR-BY-NAME" ->
                     named
                             ? masterAddress(connection)
-                                    .<Answer>map(Answer.Many::new)
+                                    .<Answer>map(address -> new Answer.Many(hostAndPort(address)))
                                     .orElse(Answer.NO_ARRAY)
                             : wrongArity(request);
             case "MASTER" ->
-                    named ? master(connection, request.word(2).text()) : wrongArity(request);
+                    named ? master(connection, request.word(2).text(), true) : wrongArity(request);
             case "REPLICAS", "SLAVES", "SENTINELS" -> named ? Answer.NOTHING : wrongArity(request);
             case "CKQUORUM" ->
                     named
@@ -301,15 +300,24 @@ public final class Topology {
         return Errors.wrongArity("sentinel|" + request.word(1).text().toLowerCase(Locale.ROOT));
     }
 
-    private static Answer master(Connection connection, String name) {
+    /// @param mayBeProbe whether the client may read only the flags, and stay at this node if they
+    ///   are just `master`. The recipes of the manual do so
+    private static Answer master(Connection connection, String name, boolean mayBeProbe) {
+        var client = connection.clientInfo();
         var ready = masterAddress(connection);
-        var address = ready.orElseGet(() -> hostAndPort(connection.clientInfo().local()));
+        var place = ready.orElseGet(client::local);
+        var address = hostAndPort(place);
+        var mustMove =
+                mayBeProbe
+                        && !place.equals(client.local())
+                        && !SentinelClients.needsAddress(client);
+        var flags = mustMove ? "master,failover_in_progress" : "master";
         var told = new LinkedHashMap<String, Answer>();
         told.put("name", Answer.bulk(name));
         told.put("ip", address.getFirst());
         told.put("port", address.getLast());
-        told.put("runid", Answer.bulk(id(connection)));
-        told.put("flags", Answer.bulk(ready.isPresent() ? "master" : "s_down,o_down,master"));
+        told.put("runid", Answer.bulk(id(place)));
+        told.put("flags", Answer.bulk(ready.isPresent() ? flags : "s_down,o_down,master"));
         told.put("role-reported", Answer.bulk("master"));
         for (var none :
                 List.of(

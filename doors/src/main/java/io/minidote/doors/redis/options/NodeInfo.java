@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 
 /// The facts about the node for INFO and CONFIG GET. Called on an event loop: answers at once, from
 /// memory.
@@ -27,7 +28,7 @@ public interface NodeInfo {
         return false;
     }
 
-    /// Whether the node is not ready, and another one is better for its clients.
+    /// Whether the node is not ready or refuses writes, and another one is better for its clients.
     default boolean shouldClientsLeave() {
         return false;
     }
@@ -35,6 +36,24 @@ public interface NodeInfo {
     /// The `host:port` of the Redis port of such a node, if it is known.
     default Optional<String> substitute() {
         return Optional.empty();
+    }
+
+    /// The [#substitute], if this node refuses writes.
+    default Optional<String> writableMember() {
+        return Optional.empty();
+    }
+
+    /// Completes when [#writableMember] is up to date, or after a second.
+    default CompletableFuture<?> findWritableMember() {
+        return CompletableFuture.completedFuture(true);
+    }
+
+    /// Notes that Sentinel clients were sent to the [#substitute].
+    default void referClients() {}
+
+    /// Whether another member has sent Sentinel clients here.
+    default boolean hasReferredClients() {
+        return false;
     }
 
     static NodeInfo none() {

@@ -49,6 +49,9 @@ public final class ClientInfo {
     /// Whether the client has sent a clock from another replica.
     public volatile boolean bringsClock;
 
+    /// Whether the client is a tool, which has to stay at this node.
+    public volatile boolean isTool;
+
     /// Whether the client is blocked.
     public volatile boolean waits;
 
