@@ -54,7 +54,15 @@ final class RequestQueue {
             return;
         }
         var unanswered = here.loop.gateway().unanswered();
-        if (!unanswered.take(call.bytes())) {
+        if (!here.memory.admitsClient(unanswered.held())) {
+            refuse(
+                    here,
+                    answer,
+                    new Response.Busy(
+                            Setting.LIMIT_QUEUE_BYTES.key(),
+                            "%d bytes of updates already wait, and the heap has no room for more"
+                                    .formatted(unanswered.held())));
+        } else if (!unanswered.take(call.bytes())) {
             refuse(
                     here,
                     answer,

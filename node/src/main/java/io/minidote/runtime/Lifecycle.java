@@ -11,9 +11,11 @@ import io.minidote.storage.StateFiles;
 import io.minidote.turn.Mail;
 import io.minidote.turn.PendingCall;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /// The components of a running node that outlive a turn: their creation, the change of incarnation,
 /// and their end by a stop or a failure.
@@ -33,6 +35,8 @@ final class Lifecycle {
     final TransferReader reader;
     final FlightRecorder recorder = new FlightRecorder();
     final CompletableFuture<Void> ended = new CompletableFuture<>();
+    final OpenCalls calls = new OpenCalls();
+    private final EmergencyStop emergencyStop;
 
     /// Of the current incarnation.
     GroupHost strong;
@@ -40,7 +44,7 @@ final class Lifecycle {
     StateFiles transfers;
 
     private volatile Incarnation incarnation;
-    private volatile Optional<Throwable> failure = Optional.empty();
+    private volatile @Nullable Throwable failure;
     private volatile boolean closing;
 
     /// Number of the latest incarnation that has ended.
@@ -69,12 +73,13 @@ final class Lifecycle {
         reader = new TransferReader(options, mailbox, this::failUnlessOver);
         strong = new GroupHost(this);
         transfers = TransferThreads.files(this);
+        emergencyStop = prepareEmergencyStop();
     }
 
     // --- asked by any thread
 
     Optional<Throwable> failure() {
-        return failure;
+        return Optional.ofNullable(failure);
     }
 
     /// The node's current incarnation.
@@ -103,10 +108,10 @@ final class Lifecycle {
     }
 
     /// Stops the node, unless the failure is of an incarnation that has ended: its files are
-    /// closed.
+    /// closed. Allocates nothing.
     void failUnlessOver(Incarnation incarnation, Throwable failed) {
-        if (!isOver(incarnation) && failure.isEmpty()) {
-            failure = Optional.of(failed);
+        if (!isOver(incarnation) && failure == null) {
+            failure = failed;
             mailbox.nudge();
         }
     }
@@ -231,29 +236,46 @@ final class Lifecycle {
     }
 
     void fail(Throwable broken) {
-        var cause = failure.orElse(broken);
-        failure = Optional.of(cause);
-        over = incarnation.number();
-        mailbox.close();
-        LOG.error("the node stops: {}", cause.getMessage(), cause);
-        if (!(cause instanceof IOException)) {
-            quietly(() -> {
-                if (storage.folder().isPresent()) {
-                    LOG.error("see {}", recorder.write(storage.folder().get(), cause));
-                }
-            });
+        if (failure == null) {
+            failure = broken;
         }
-        var why = "the node has stopped: " + cause.getMessage();
-        gateway.shut(why);
-        answerAll(new Response.Stopped(why));
-        link.ifPresent(Link::close);
-        archive.giveUp();
-        endThreads();
-        quietly(strong.group()::close);
-        quietly(incarnation.log()::close);
-        quietly(storage::close);
-        gateway.served().completeExceptionally(cause);
-        ended.completeExceptionally(cause);
+        over = incarnation.number();
+        if (failure instanceof OutOfMemoryError || broken instanceof OutOfMemoryError) {
+            ProcessMemory.releaseLastRoom();
+        }
+        emergencyStop.run();
+    }
+
+    private EmergencyStop prepareEmergencyStop() {
+        return new EmergencyStop()
+                .then(mailbox::close)
+                .ifPossible(() -> LOG.error("the node stops: {}", cause().getMessage(), cause()))
+                .ifPossible(this::writeRecording)
+                .then(() -> gateway.shut(whyStopped()))
+                .then(() -> answerAll(new Response.Stopped(whyStopped())))
+                .then(() -> calls.answerAll(new Response.Stopped(whyStopped())))
+                .then(() -> link.ifPresent(Link::close))
+                .then(archive::giveUp)
+                .then(this::endThreads)
+                .then(() -> strong.group().close())
+                .then(() -> incarnation.log().close())
+                .then(storage::close)
+                .then(() -> gateway.served().completeExceptionally(cause()))
+                .then(() -> ended.completeExceptionally(cause()));
+    }
+
+    private Throwable cause() {
+        return Objects.requireNonNull(failure);
+    }
+
+    private String whyStopped() {
+        return STOPPED + ": " + cause().getMessage();
+    }
+
+    private void writeRecording() throws IOException {
+        if (!(cause() instanceof IOException) && storage.folder().isPresent()) {
+            LOG.error("see {}", recorder.write(storage.folder().get(), cause()));
+        }
     }
 
     /// Threads are never interrupted: an interrupted sync closes its file and leaves unknown what
@@ -262,19 +284,11 @@ final class Lifecycle {
         failover.end();
         writer.close();
         reader.close();
-        quietly(transfers::close);
-        archive.close();
-    }
-
-    private interface Closing {
-        void run() throws IOException;
-    }
-
-    private static void quietly(Closing closing) {
         try {
-            closing.run();
+            transfers.close();
         } catch (IOException | RuntimeException another) {
             LOG.warn("on the way out: {}", another.getMessage());
         }
+        archive.close();
     }
 }

@@ -62,6 +62,15 @@ public final class Loop implements Runnable {
         return node.gateway;
     }
 
+    public OpenCalls calls() {
+        return node.calls;
+    }
+
+    /// Stops the node, because one of its threads has died.
+    void fail(Throwable broken) {
+        node.failUnlessOver(node.incarnation(), broken);
+    }
+
     public Optional<Status> status() {
         return turns.statusReader.status();
     }
