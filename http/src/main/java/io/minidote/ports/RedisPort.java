@@ -1,10 +1,12 @@
 package io.minidote.ports;
 
 import io.minidote.base.Durations;
+import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.options.ScriptOptions;
 import io.minidote.doors.redis.protocol.Limits;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
@@ -34,6 +36,10 @@ public record RedisPort(
                     Setting.SLOWLOG_LOG_SLOWER_THAN,
                     Setting.SLOWLOG_MAX_LEN,
                     Setting.LATENCY_MONITOR_THRESHOLD);
+
+    static {
+        FreeHeap.use(ProcessMemory.BUDGET); // an embedded door must not force collections either
+    }
 
     public RedisDoor open() throws IOException {
         return tuned(

@@ -8,6 +8,7 @@ import java.util.function.Consumer;
 
 /// The calls for which threads of this program wait. A failure can strike while a request is in
 /// neither the mailbox nor the gateway, so a failing node answers its callers from here, too.
+@SuppressWarnings("UndefinedEquals") // futures are compared by identity
 public final class OpenCalls {
 
     private final Set<CompletableFuture<Response>> open = ConcurrentHashMap.newKeySet();
