@@ -276,11 +276,13 @@ final class MergeHandler {
         }
     }
 
-    /// Whether a state has news that this replica may accept.
+    /// Whether a state has news that this replica may accept. Own events are no such news: they
+    /// show that the disk was restored, and a merge would hide that from the check of identity.
     private boolean isWanted(View theirs, ReplicaId donor) {
         return !context.hasEnded
                 && !context.refusesPeers()
                 && !context.delivered().covers(theirs.clock())
+                && theirs.clock().get(context.self) <= context.delivered().get(context.self)
                 && mayTake(theirs, donor)
                 && faults.accusations.admits(theirs, donor);
     }

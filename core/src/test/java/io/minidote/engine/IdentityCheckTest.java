@@ -3,6 +3,7 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
@@ -51,6 +52,33 @@ class IdentityCheckTest {
         a.synced--;
         restartAndCheck();
         assertThat(a.update(add("too early"))).isEqualTo(Cluster.NOT_YET);
+        cluster.settle();
+        assertThat(a.renew).isTrue();
+    }
+
+    /// That state has the updates that the disk lacks, so it would hide them from the comparison.
+    @Test
+    void aRestoredDiskIsNoticedAlthoughAStateArrivesBeforeTheComparison() {
+        restartAndSettle();
+        var disk = List.copyOf(a.log);
+        a.update(add("lost"));
+        cluster.machine("b").update(add("pruned"));
+        cluster.settle();
+        cluster.machine("b").prune();
+        cluster.machine("c").prune();
+        cluster.settle();
+        a.log.clear();
+        a.log.addAll(disk);
+        a.synced = disk.size();
+        cluster.fate =
+                it -> it.content() instanceof PeerMessage.RunsKnown ? List.of() : List.of(it);
+        a.restart();
+        a.step(new Input.CheckIdentity(PATIENCE.multipliedBy(2)));
+        for (var i = 0; i < 30; i++) {
+            cluster.pass(100);
+        }
+        assertThat(a.replica.status().states().fetched()).isPositive();
+        cluster.fate = List::of;
         cluster.settle();
         assertThat(a.renew).isTrue();
     }
