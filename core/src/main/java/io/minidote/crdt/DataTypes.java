@@ -72,6 +72,11 @@ public final class DataTypes {
         return number > 0 && number < BY_NUMBER.size() ? BY_NUMBER.get(number) : Optional.empty();
     }
 
+    /// @throws IllegalArgumentException for a program's own type, which no other replica knows
+    public static void demandListed(DataType<?, ?, ?> type) {
+        var _ = number(type);
+    }
+
     public static int number(DataType<?, ?, ?> type) {
         if (type instanceof DeclaredType<?, ?, ?> declared && declared.number > 0) {
             return declared.number;

@@ -275,9 +275,16 @@ public record Expiry(DotFun<Expiry.Life> lives)
 
     @Override
     public Prepared<Operation> prepare(Operation operation, ReplicaId self) {
-        return operation instanceof Operation.Reset && lives.isEmpty()
-                ? Prepared.nothing()
-                : Prepared.as(operation);
+        return switch (operation) {
+            case Operation.Reset() when lives.isEmpty() -> Prepared.nothing();
+            case Operation.Give(var until, _) when until < 0 -> beforeEpoch(until);
+            case Operation.Leave(var until) when until < 0 -> beforeEpoch(until);
+            default -> Prepared.as(operation);
+        };
+    }
+
+    private static Prepared<Operation> beforeEpoch(long until) {
+        return Prepared.refused("until counts milliseconds since 1970 from 0, not " + until);
     }
 
     /// Of several updates in one transaction only the last one takes effect.

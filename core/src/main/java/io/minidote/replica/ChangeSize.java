@@ -27,7 +27,7 @@ public final class ChangeSize {
     public static ChangeSize of(List<Change<?, ?, ?>> changes) {
         var size = new ChangeSize();
         for (var change : changes) {
-            var _ = DataTypes.number(change.key().type());
+            DataTypes.demandListed(change.key().type());
             size.changes++;
             size.addBytes(change.key().bucket());
             size.addBytes(change.key().key());
@@ -44,7 +44,7 @@ public final class ChangeSize {
             bytes += elements.weight();
             longest = Math.max(longest, elements.longest());
         } else if (element instanceof DataType<?, ?, ?> type) {
-            var _ = DataTypes.number(type);
+            DataTypes.demandListed(type);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.minidote.replica;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
@@ -89,6 +90,7 @@ public interface ReplicaAccess {
     /// Answers [Response.Covered] once the view shows every strong write that any replica has
     /// answered so far, or [Response.NoQuorum].
     default void newest(Consumer<Response> answer) {
+        NullCheck.of(answer, "answer");
         var deadline = now(); // an empty clock is never late
         if (view().strong().isEmpty()) {
             await(VectorClock.EMPTY, deadline, answer);

@@ -27,7 +27,7 @@ record SlotCheck(@Nullable ShardMap shards, Supplier<Move> move) {
     ///
     /// @throws NotDone.Refused if this shard does not serve it
     int add(int slot, Key<?, ?, ?> key) {
-        var _ = DataTypes.number(NullCheck.of(key, "key").type()); // refuses a program's own type
+        DataTypes.demandListed(NullCheck.of(key, "key").type());
         demandServed(key.key());
         if (shards == null) {
             return slot;

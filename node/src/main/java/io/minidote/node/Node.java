@@ -3,10 +3,12 @@ package io.minidote.node;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.NullCheck;
 import io.minidote.base.Weighed;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
 import io.minidote.eviction.Eviction;
 import io.minidote.link.LineOptions;
@@ -98,11 +100,14 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// @throws IOException if the data directory is in use, belongs to another node or is damaged,
     ///   or if the port for peers is taken; the message names it
     public static Node open(Configuration configuration) throws IOException {
+        NullCheck.of(configuration, "configuration");
         return open(node -> node.start(configuration));
     }
 
     /// The same, with its peers in the same process.
     public static Node open(Configuration configuration, MemoryNetwork network) throws IOException {
+        NullCheck.of(configuration, "configuration");
+        NullCheck.of(network, "network");
         return open(node -> node.startOnDisk(configuration, network::link));
     }
 
@@ -110,6 +115,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// process.
     public static Node inMemory(Configuration configuration, MemoryNetwork network)
             throws IOException {
+        NullCheck.of(configuration, "configuration");
+        NullCheck.of(network, "network");
         var replica = new ReplicaId(configuration.get(Setting.NODE_NAME), Incarnation.nonZero());
         return open(configuration, new NodeStorage.InMemory(replica), network::link);
     }
@@ -139,7 +146,12 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     /// failure it may be called again with another configuration.
     ///
     /// @throws IOException as [#open(Configuration)] does
+    /// @throws IllegalStateException if the node has been started
     public void start(Configuration configuration) throws IOException {
+        NullCheck.of(configuration, "configuration");
+        if (isStarted()) {
+            throw new IllegalStateException("the node has been started before");
+        }
         var line =
                 new LineOptions(
                         configuration.get(Setting.PEER_COMPRESSION),
@@ -187,7 +199,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     /// @param advice a sentence about the search for the status, if there is one
     public void reportSearch(Supplier<Optional<String>> advice) {
-        searchAdvice = advice;
+        searchAdvice = NullCheck.of(advice, "advice");
     }
 
     /// Whether the data has been read.
@@ -212,7 +224,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     /// Lets the status show that the embedding program refuses writes of Redis clients.
     public void reportRefusedWrites(BooleanSupplier refuses) {
-        refusesRedisWrites = refuses;
+        refusesRedisWrites = NullCheck.of(refuses, "refuses");
     }
 
     boolean refusesRedisWrites() {
@@ -275,18 +287,26 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     @Override
     public void await(VectorClock atLeast, Instant deadline, Consumer<Response> answer) {
+        check(atLeast, deadline, answer);
         ask(answer, id -> new Input.Await(id, atLeast, clock.deadline(deadline)));
     }
 
     @Override
     public void acknowledged(
             VectorClock clock, int members, Instant deadline, Consumer<Response> answer) {
+        NullCheck.of(clock, "clock");
+        NullCheck.of(deadline, "deadline");
+        NullCheck.of(answer, "answer");
         ask(answer, id -> new Input.Acknowledge(id, clock, members, this.clock.deadline(deadline)));
     }
 
     @Override
     public void earlier(
             PointInTime then, Scope scope, Instant deadline, Consumer<Response> answer) {
+        NullCheck.of(then, "then");
+        NullCheck.of(scope, "scope");
+        NullCheck.of(deadline, "deadline");
+        NullCheck.of(answer, "answer");
         var here = runtime;
         if (here != null
                 && then instanceof PointInTime.At(var time, var strict)
@@ -316,6 +336,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     @Override
     public void update(
             VectorClock atLeast, Instant deadline, Intent intent, Consumer<Response> answer) {
+        NullCheck.of(intent, "intent");
+        check(atLeast, deadline, answer);
         var call = new PendingCall(answer, intent.facts().bytes(), System.nanoTime());
         var input = new Input.Update(call, atLeast, clock.deadline(deadline), guarded(intent));
         RequestQueue.update(runtime, call, answer, input);
@@ -324,6 +346,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     @Override
     public Runnable expect(
             VectorClock atLeast, Instant deadline, Intent intent, Consumer<Response> answer) {
+        NullCheck.of(intent, "intent");
+        check(atLeast, deadline, answer);
         var call = new PendingCall(answer, intent.facts().bytes(), 0, true);
         var input = new Input.Update(call, atLeast, clock.deadline(deadline), guarded(intent));
         RequestQueue.update(runtime, call, answer, input);
@@ -336,21 +360,32 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             Instant deadline,
             List<Bytes> commands,
             Consumer<Response> answer) {
-        var call = new PendingCall(answer, Weighed.list(commands), System.nanoTime());
-        var input = new Input.Strong(call, atLeast, clock.deadline(deadline), commands);
+        var copy = NullCheck.copy(commands, "commands");
+        check(atLeast, deadline, answer);
+        var call = new PendingCall(answer, Weighed.list(copy), System.nanoTime());
+        var input = new Input.Strong(call, atLeast, clock.deadline(deadline), copy);
         RequestQueue.update(runtime, call, answer, input);
     }
 
     @Override
     public void settle(Consumer<Response> answer) {
+        NullCheck.of(answer, "answer");
         ask(answer, Input.Settle::new);
     }
 
     @Override
     public void evaluateWith(Function<Bytes, Intent> intents) {
+        NullCheck.of(intents, "intents");
         var evaluate =
                 new Input.Evaluate(command -> guarded(GuardedIntent.decode(intents, command)));
         listeners.register(loop -> loop.evaluateWith(evaluate));
+    }
+
+    /// Null would fail only in the replica, and stop it.
+    private static void check(VectorClock atLeast, Instant deadline, Consumer<Response> answer) {
+        NullCheck.of(atLeast, "atLeast");
+        NullCheck.of(deadline, "deadline");
+        NullCheck.of(answer, "answer");
     }
 
     private Intent guarded(Intent intent) {
@@ -359,16 +394,21 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     @Override
     public void listen(Consumer<Announcement> listener) {
+        NullCheck.of(listener, "listener");
         listeners.register(loop -> loop.gateway().listen(listener));
     }
 
     @Override
     public void subscribed(Topic topic, int clients) {
-        subscribers.subscribed(topic, clients);
+        if (clients < 0) {
+            throw new IllegalArgumentException("clients counts from 0, not " + clients);
+        }
+        subscribers.subscribed(NullCheck.of(topic, "topic"), clients);
     }
 
     @Override
     public void listenForSubscribers(ObjIntConsumer<Topic> listener) {
+        NullCheck.of(listener, "listener");
         subscribers.listen(listener);
     }
 
@@ -381,6 +421,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     @Override
     public Runnable notice(Consumer<KeyChange> listener) {
+        NullCheck.of(listener, "listener");
         return listeners.notice(listener);
     }
 
@@ -396,6 +437,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     @Override
     public void open(VectorClock atLeast, Instant deadline, Consumer<Response> answer) {
+        check(atLeast, deadline, answer);
         ask(answer, id -> new Input.Open(id, atLeast, clock.deadline(deadline)));
     }
 
@@ -405,14 +447,19 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             List<Key<?, ?, ?>> unchanged,
             Intent intent,
             Consumer<Response> answer) {
+        var objects = NullCheck.copy(unchanged, "unchanged");
+        objects.forEach(key -> DataTypes.demandListed(key.type()));
+        NullCheck.of(intent, "intent");
+        NullCheck.of(answer, "answer");
         var call = new PendingCall(answer, intent.facts().bytes(), System.nanoTime());
-        var input = new Input.Commit(call, transaction, unchanged, guarded(intent));
+        var input = new Input.Commit(call, transaction, objects, guarded(intent));
         RequestQueue.update(runtime, call, answer, input);
         flush();
     }
 
     @Override
     public void abort(long transaction, Consumer<Response> answer) {
+        NullCheck.of(answer, "answer");
         ask(answer, id -> new Input.Abort(id, transaction));
     }
 
@@ -423,16 +470,19 @@ public final class Node implements ReplicaAccess, AutoCloseable {
             Instant deadline,
             Watcher watcher,
             Consumer<Response> answer) {
+        var watched = NullCheck.copy(what, "what");
+        var guarded = new GuardedWatcher(NullCheck.of(watcher, "watcher"));
+        check(atLeast, deadline, answer);
         ask(
                 ClientCallback.around(
                         answer,
                         response -> {
                             if (response instanceof Response.Watching(var number)) {
-                                loop().gateway().watches(number, watcher);
+                                loop().gateway().watches(number, guarded);
                             }
                             answer.accept(response);
                         }),
-                id -> new Input.Watch(id, atLeast, clock.deadline(deadline), what));
+                id -> new Input.Watch(id, atLeast, clock.deadline(deadline), watched));
     }
 
     @Override
@@ -447,6 +497,8 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     @Override
     public void updateEach(
             VectorClock atLeast, Instant deadline, Batch batch, Consumer<Response> answer) {
+        NullCheck.of(batch, "batch");
+        check(atLeast, deadline, answer);
         var call = new PendingCall(answer, batch.bytes(), System.nanoTime());
         var guarded = new GuardedBatch(batch, shards());
         var input = new Input.Updates(call, atLeast, clock.deadline(deadline), guarded);
@@ -460,6 +512,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     @Override
     public void endClient(Object client) {
+        NullCheck.of(client, "client");
         var last = new PendingCall(new ClientCallback(client, _ -> {}));
         ifStarted(here -> here.loop.tell(new Input.GiveUp(last)));
     }
@@ -478,6 +531,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     /// Requests the present status. Never calls back if the node has stopped.
     public void inspect(Consumer<Status> answer) {
+        NullCheck.of(answer, "answer");
         ask(
                 response -> {
                     if (response instanceof Response.Inspected(var status)) {
@@ -508,12 +562,16 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     ///   return
     public void forget(
             String whom, boolean force, boolean diskDestroyed, Consumer<Response> answer) {
+        NullCheck.of(whom, "whom");
+        NullCheck.of(answer, "answer");
         ask(answer, id -> new Input.Forget(id, whom, force, diskDestroyed));
     }
 
     /// Leaves the cluster once the other members have all data of this one. Answers
     /// [Response.Left], after which the node must be closed, or the reason why it stays.
     public void leave(Instant deadline, Consumer<Response> answer) {
+        NullCheck.of(deadline, "deadline");
+        NullCheck.of(answer, "answer");
         failover.holdWhile(hasLeft ->
                 ask(
                         answer.andThen(
@@ -523,7 +581,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
 
     /// Lets the status show the expiry of the doors' certificates, by their settings.
     public void reportCertificates(Supplier<Map<String, Instant>> ends) {
-        doorCertificateEnds = ends;
+        doorCertificateEnds = NullCheck.of(ends, "ends");
     }
 
     Map<String, Instant> doorCertificateEnds() {

@@ -224,7 +224,7 @@ public final class ClientGateway {
         refusals.note(response);
         try {
             request.answer(response);
-        } catch (RuntimeException thrown) {
+        } catch (Exception | AssertionError | LinkageError thrown) {
             LOG.error("request callback failed on response {}", response, thrown);
         }
     }
@@ -258,7 +258,7 @@ public final class ClientGateway {
         for (var listener : all) {
             try {
                 listener.accept(news);
-            } catch (RuntimeException thrown) {
+            } catch (Exception | AssertionError | LinkageError thrown) {
                 LOG.error("listener failed on event {}", news, thrown);
             }
         }

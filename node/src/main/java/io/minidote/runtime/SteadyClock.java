@@ -25,7 +25,10 @@ public final class SteadyClock {
         var last = latest;
         if (last.wall() != wall) { // requests that are read together share theirs
             var left = Duration.between(Instant.now(), wall);
-            last = new Deadline(wall, now().plus(left.compareTo(LONGEST) > 0 ? LONGEST : left));
+            if (left.abs().compareTo(LONGEST) > 0) {
+                left = left.isNegative() ? LONGEST.negated() : LONGEST;
+            }
+            last = new Deadline(wall, now().plus(left));
             latest = last;
         }
         return last.here();

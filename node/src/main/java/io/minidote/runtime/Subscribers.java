@@ -158,7 +158,13 @@ public final class Subscribers implements AutoCloseable {
 
     private void changed(Topic topic, int by) {
         if (by != 0) {
-            listeners.forEach(listener -> listener.accept(topic, by));
+            for (var listener : listeners) {
+                try {
+                    listener.accept(topic, by);
+                } catch (Exception | AssertionError | LinkageError thrown) {
+                    NodeLog.LOG.error("a listener for subscribers threw", thrown);
+                }
+            }
         }
     }
 
