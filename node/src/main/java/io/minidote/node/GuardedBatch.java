@@ -31,7 +31,7 @@ record GuardedBatch(Batch batch, @Nullable ShardMap shards) implements Batch {
             return new GuardedIntent(NullCheck.of(batch.intent(index), "its intent"), shards);
         } catch (InvariantBroken broken) {
             throw broken;
-        } catch (Exception | AssertionError | LinkageError thrown) {
+        } catch (RuntimeException thrown) {
             return _ -> GuardedIntent.refusal(thrown);
         }
     }

@@ -21,7 +21,7 @@ record GuardedIntent(Intent intent, @Nullable ShardMap shards) implements Intent
     static Intent decode(Function<Bytes, Intent> intents, Bytes command) {
         try {
             return NullCheck.of(intents.apply(command), "its intent");
-        } catch (Exception | AssertionError | LinkageError thrown) {
+        } catch (RuntimeException thrown) {
             LOG.error("a forwarded command can't be read", thrown);
             return _ -> new Outcome.Refused("the leader can't read the command: " + thrown);
         }
@@ -46,12 +46,12 @@ record GuardedIntent(Intent intent, @Nullable ShardMap shards) implements Intent
                     : outcome;
         } catch (InvariantBroken broken) {
             throw broken;
-        } catch (Exception | AssertionError | LinkageError thrown) {
+        } catch (RuntimeException thrown) {
             return refusal(thrown);
         }
     }
 
-    static Outcome refusal(Throwable thrown) {
+    static Outcome refusal(RuntimeException thrown) {
         LOG.error("an update threw, and has not happened", thrown);
         return new Outcome.Refused("the update threw " + thrown);
     }

@@ -230,7 +230,9 @@ class CallerMistakesTest {
                             () -> {
                                 var made =
                                         Calls.invoke(
-                                                call.callee(), null, call.arguments(fixture.samples));
+                                                call.callee(),
+                                                null,
+                                                call.arguments(fixture.samples));
                                 fixture.db.update(List.of(Samples.change(key, made)));
                                 var _ = fixture.db.read(key).value();
                                 fixture.demandReplicated();
@@ -318,8 +320,7 @@ class CallerMistakesTest {
 
     @SuppressWarnings("unchecked")
     private static void change(Object argument) {
-        if (argument instanceof List<?> list
-                && list.getFirst() instanceof Map.Entry<?, ?> entry) {
+        if (argument instanceof List<?> list && list.getFirst() instanceof Map.Entry<?, ?> entry) {
             ((Map.Entry<Object, Object>) entry).setValue(Bytes.EMPTY);
         } else if (argument.getClass().isArray()) {
             System.arraycopy(
@@ -335,7 +336,8 @@ class CallerMistakesTest {
             for (var callee : isValue(type) ? List.<Executable>of() : Calls.of(type)) {
                 if (Calls.needsReceiver(callee) && !type.isRecord() && !STATELESS.contains(type)) {
                     var receiver = fixture.receiver(type, fixture.db);
-                    prepared.add(new Prepared(callee, receiver, Calls.valid(callee, fixture.samples)));
+                    prepared.add(
+                            new Prepared(callee, receiver, Calls.valid(callee, fixture.samples)));
                 }
             }
         }
@@ -361,7 +363,10 @@ class CallerMistakesTest {
     /// The public types of both packages, and those of the table in docs/java.md.
     private static List<Class<?>> supportedTypes() throws Exception {
         var names = new ArrayList<String>();
-        for (var sources : List.of("../node/src/main/java/io/minidote/api", "src/main/java/io/minidote/search")) {
+        for (var sources :
+                List.of(
+                        "../node/src/main/java/io/minidote/api",
+                        "src/main/java/io/minidote/search")) {
             try (var files = Files.list(Path.of(sources))) {
                 files.map(file -> file.toString().replace('/', '.'))
                         .filter(file -> file.matches(".*\\.[A-Z]\\w*\\.java"))
@@ -388,7 +393,8 @@ class CallerMistakesTest {
     /// The methods of abstract types are called on their subtypes.
     private static void addCallable(Class<?> type, List<Class<?>> types) {
         if (Modifier.isPublic(type.getModifiers()) && !Throwable.class.isAssignableFrom(type)) {
-            if (!type.isEnum() && (!Modifier.isAbstract(type.getModifiers()) || type == Codec.class)) {
+            if (!type.isEnum()
+                    && (!Modifier.isAbstract(type.getModifiers()) || type == Codec.class)) {
                 types.add(type);
             }
             Stream.of(type.getDeclaredClasses()).forEach(nested -> addCallable(nested, types));

@@ -12,10 +12,10 @@ import io.minidote.api.Text;
 import io.minidote.api.Watch;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.StreamId;
-import io.minidote.crdt.StreamOperation;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.StreamId;
+import io.minidote.crdt.StreamOperation;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.replica.Watched;
@@ -63,7 +63,8 @@ final class Fixture implements AutoCloseable {
             fill(source, key, type);
             return factory.get().invoke(source, "0", key);
         }
-        for (var handle : List.of(Text.class, AddWins.class, Items.class, Scores.class, Entries.class)) {
+        for (var handle :
+                List.of(Text.class, AddWins.class, Items.class, Scores.class, Entries.class)) {
             for (var method : handle.getMethods()) {
                 if (method.getName().equals("as") && method.getReturnType() == type) {
                     return method.invoke(receiver(handle, source), Calls.valid(method, samples));
@@ -76,7 +77,8 @@ final class Fixture implements AutoCloseable {
             case "Earlier" -> db.at(VectorClock.EMPTY);
             case "Reader" -> ((EventLog) receiver(EventLog.class, source)).reader();
             case "RateLimit" -> db.rateLimit("0", key, 10, Duration.ofHours(1));
-            case "FencedLock" -> db.lock("1", "1" + key, Duration.ofHours(1), Duration.ofMinutes(1));
+            case "FencedLock" ->
+                    db.lock("1", "1" + key, Duration.ofHours(1), Duration.ofMinutes(1));
             case "Watch" -> watchWithEvent(key);
             case "Search" -> search;
             default -> samples.valid(type, "");
@@ -101,7 +103,8 @@ final class Fixture implements AutoCloseable {
             case "EventLog", "EntryStream" -> {
                 var stream = new Key<>(Bytes.of("0"), Bytes.of(key), EntryStream.TYPE);
                 var one = Bytes.of("1");
-                source.update(stream, new StreamOperation.Add(new StreamId(1, 1), List.of(one, one)));
+                source.update(
+                        stream, new StreamOperation.Add(new StreamId(1, 1), List.of(one, one)));
                 source.update(stream, new StreamOperation.CreateGroup(one, StreamId.ZERO));
                 source.update(stream, new StreamOperation.Deliver(one, one, 1, true));
             }

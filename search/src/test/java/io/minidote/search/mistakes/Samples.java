@@ -98,7 +98,12 @@ final class Samples {
                 Duration.ofNanos(-1),
                 Duration.ofSeconds(Long.MIN_VALUE),
                 Duration.ofSeconds(Long.MAX_VALUE));
-        add(Instant.class, Instant.now().plusSeconds(3600), Instant.MIN, Instant.EPOCH, Instant.MAX);
+        add(
+                Instant.class,
+                Instant.now().plusSeconds(3600),
+                Instant.MIN,
+                Instant.EPOCH,
+                Instant.MAX);
         add(
                 VectorClock.class,
                 VectorClock.EMPTY,
@@ -106,7 +111,10 @@ final class Samples {
                 VectorClock.EMPTY.with(STRANGER, Long.MAX_VALUE));
         add(ReplicaId.class, self, STRANGER);
         add(Dot.class, new Dot(self, 1));
-        add(HybridTime.class, HybridTime.ZERO, HybridTime.at(Instant.parse("2200-01-01T00:00:00Z")));
+        add(
+                HybridTime.class,
+                HybridTime.ZERO,
+                HybridTime.at(Instant.parse("2200-01-01T00:00:00Z")));
         add(OptionalLong.class, OptionalLong.empty(), OptionalLong.of(-1));
         add(BitField.class, new BitField(true, 8, 0), new BitField(true, 64, Long.MAX_VALUE));
         add(DataType.class, ResettableCounter.TYPE);
@@ -132,9 +140,13 @@ final class Samples {
         add(PointInTime.class, new PointInTime.At(Instant.now()), new PointInTime.At(Instant.MIN));
         add(Scope.class, Scope.ALL);
         Intent nothing = _ -> new Intent.Outcome.Done(true);
-        add(Intent.class, nothing, (Intent) _ -> null, (Intent) _ -> fail(new AssertionError()));
+        add(Intent.class, nothing, (Intent) _ -> null, (Intent) _ -> fail(new Thrown()));
         add(Batch.class, Batch.of(List.of(nothing)), Batch.of(List.of()), failingBatch());
-        add(Codec.class, Codec.TEXT, callback(Codec.class, () -> null), failing(Codec.class).get(0));
+        add(
+                Codec.class,
+                Codec.TEXT,
+                callback(Codec.class, () -> null),
+                failing(Codec.class).get(0));
         valid.put(RequestId.class, () -> RequestId.of(UUID.randomUUID().toString()));
         valid.put(MemoryNetwork.class, MemoryNetwork::new);
         valid.put(ByteBuffer.class, () -> ByteBuffer.allocate(64));
@@ -279,7 +291,8 @@ final class Samples {
                             case "toString" -> "a " + type.getSimpleName();
                             case "hashCode" -> System.identityHashCode(proxy);
                             case "equals" -> proxy == arguments[0];
-                            case "andThen" -> InvocationHandler.invokeDefault(proxy, method, arguments);
+                            case "andThen" ->
+                                    InvocationHandler.invokeDefault(proxy, method, arguments);
                             default -> {
                                 var result = body.get();
                                 var returned = method.getReturnType();
@@ -306,7 +319,8 @@ final class Samples {
 
     /// A program's own implementation of the interface, which no other node could know.
     @SuppressWarnings("unchecked")
-    private static DataType<ResettableCounter, ResettableCounter.Operation, ResettableCounter.Effect>
+    private static DataType<
+                    ResettableCounter, ResettableCounter.Operation, ResettableCounter.Effect>
             foreignType() {
         return (DataType<ResettableCounter, ResettableCounter.Operation, ResettableCounter.Effect>)
                 Proxy.newProxyInstance(
