@@ -42,9 +42,7 @@ class LeavingTogetherTest extends RemovalScenario {
     }
 
     private void leave(String names) {
-        for (var name : names.split("")) {
-            leave(name, 9);
-        }
+        names.chars().forEach(name -> leave(Character.toString(name), 9));
     }
 
     private void leave(String name, int seconds) {
