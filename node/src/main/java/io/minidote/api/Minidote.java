@@ -559,9 +559,7 @@ public final class Minidote extends Database implements AutoCloseable {
         return Instant.now().plus(timeout);
     }
 
-    private static CompletableFuture<Response> ask(Consumer<Consumer<Response>> question) {
-        var answer = new CompletableFuture<Response>();
-        question.accept(answer::complete);
-        return answer;
+    private CompletableFuture<Response> ask(Consumer<Consumer<Response>> question) {
+        return node.calls().ask(question);
     }
 }

@@ -34,6 +34,7 @@ import io.minidote.runtime.FailoverGate;
 import io.minidote.runtime.Incarnation;
 import io.minidote.runtime.Loop;
 import io.minidote.runtime.NodeStorage;
+import io.minidote.runtime.OpenCalls;
 import io.minidote.runtime.SteadyClock;
 import io.minidote.runtime.Subscribers;
 import io.minidote.shard.ShardMap;
@@ -522,9 +523,14 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     }
 
     Response askAndWait(Function<CallId, Input.Request> request) {
-        var response = new CompletableFuture<Response>();
-        ask(response::complete, request);
-        return response.join();
+        return runtime == null
+                ? new Response.Loading(RequestQueue.LOADING)
+                : calls().ask(answer -> ask(answer, request)).join();
+    }
+
+    /// For the package `io.minidote.api`; no part of the API.
+    public OpenCalls calls() {
+        return loop().calls();
     }
 
     // --- what operators ask
