@@ -129,6 +129,7 @@ final class MergePause {
                 step = Step.OVER;
                 context.hybridClock.follow(theirs.time(), context.machineClocks.now());
                 var own = context.saved();
+                context.outbox.timeMarker.beforeMergeInPlace();
                 context.outbox.hold(new Action.MergeInPlace(own, plan(own, tooLarge)));
             }
             case SETTLING, DRAINING, OVER -> {}

@@ -10,12 +10,14 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.membership.Release;
 import io.minidote.state.DedupWindow;
+import io.minidote.state.LogTimes;
 import io.minidote.state.PointInTime;
 import io.minidote.state.SavedState;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -33,6 +35,7 @@ public final class PointInTimeReplay {
 
     private final PointInTime then;
     private final Scope scope;
+    private final LogTimes times;
     private final WorkingState state;
     private final VectorClock stable;
 
@@ -40,7 +43,12 @@ public final class PointInTimeReplay {
     private final Map<ReplicaId, Head> heads;
 
     private VectorClock clock;
-    private HybridTime latest;
+
+    /// The time of the latest applied event.
+    private HybridTime latest = HybridTime.ZERO;
+
+    /// The position of the next frame in the log.
+    private long next;
 
     /// Whether an event after the moment was reached, so that the rest of the log is not needed.
     private boolean over;
@@ -48,14 +56,22 @@ public final class PointInTimeReplay {
     private Optional<String> refusal = Optional.empty();
 
     /// @param from a state that `then` [PointInTime#follows], with the objects of `scope` at least
-    public PointInTimeReplay(SavedState from, PointInTime then, Scope scope) {
+    public PointInTimeReplay(SavedState from, PointInTime then, Scope scope, LogTimes times) {
         this.then = then;
         this.scope = scope;
         state = new WorkingState(from.view(), NOTHING, Release.ANNOUNCED);
         stable = from.view().stable();
         heads = new TreeMap<>(from.heads());
         clock = from.view().clock();
-        latest = PointInTime.latest(from);
+        this.times = times;
+        next = from.appends();
+        var shownAt = times.shownAt(from);
+        heads.values().forEach(head -> note(head.time(), shownAt));
+    }
+
+    /// An event did not happen after it was shown, even if its timestamp says so.
+    private void note(HybridTime stamp, Instant shownAt) {
+        latest = latest.max(stamp.instant().isAfter(shownAt) ? HybridTime.at(shownAt) : stamp);
     }
 
     /// Whether nothing more of the log is needed.
@@ -84,6 +100,7 @@ public final class PointInTimeReplay {
     ///
     /// @return whether it belongs to the moment, or why it is malformed
     public Decoded<Boolean> accept(Frame frame) {
+        var index = next++;
         if (isDone()
                 || then instanceof PointInTime.Had(var goal) && !goal.contains(frame.first())) {
             return new Decoded.Value<>(false);
@@ -93,20 +110,20 @@ public final class PointInTimeReplay {
             case Decoded.Malformed<Tagged<Transaction>>(var offset, var expected, var found) ->
                     new Decoded.Malformed<>(offset, expected, found);
             case Decoded.Value<Tagged<Transaction>>(var tagged) ->
-                    new Decoded.Value<>(happened(tagged));
+                    new Decoded.Value<>(happened(tagged, times.shownAt(index, tagged.time())));
         };
     }
 
-    private boolean happened(Tagged<Transaction> tagged) {
+    private boolean happened(Tagged<Transaction> tagged, Instant shownAt) {
         switch (then) {
             case PointInTime.Had(var goal) -> refusal = refuse(goal, tagged);
             case PointInTime.At(var time, var strict) -> {
-                over = tagged.time().instant().isAfter(time);
+                over = shownAt.isAfter(time);
                 if (over && clock.isEmpty() && strict) {
                     refusal =
                             Optional.of(
                                     "there was no data at %s: the first update is of %s"
-                                            .formatted(time, tagged.time().instant()));
+                                            .formatted(time, shownAt));
                 }
             }
         }
@@ -120,7 +137,7 @@ public final class PointInTimeReplay {
                                 .only(each -> scope.needs(each.key()))));
         heads.put(tagged.first().replica(), Head.of(tagged));
         clock = clock.with(tagged.last());
-        latest = latest.max(tagged.time());
+        note(tagged.time(), shownAt);
         return true;
     }
 
@@ -145,10 +162,7 @@ public final class PointInTimeReplay {
     /// The view, once [#isDone] is true or the log has ended. It hides content that had expired at
     /// the moment; for a clock, at the time of its latest event.
     public View view() {
-        var time =
-                then instanceof PointInTime.At(var instant, _)
-                        ? latest.max(HybridTime.at(instant))
-                        : latest;
+        var time = then instanceof PointInTime.At(var instant, _) ? HybridTime.at(instant) : latest;
         return state.view(clock, stable, time);
     }
 }

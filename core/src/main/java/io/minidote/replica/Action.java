@@ -10,6 +10,7 @@ import io.minidote.comparison.HashJob;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
+import io.minidote.state.TimeMark;
 import io.minidote.state.View;
 import io.minidote.store.Layout;
 import io.minidote.transaction.Announcement;
@@ -23,6 +24,9 @@ public sealed interface Action {
 
     /// Appends to the log. [Input.Persisted] reports when the frame will survive a crash.
     record Append(Frame frame) implements Action {}
+
+    /// Records when frames were appended, for reads of earlier moments.
+    record MarkTime(TimeMark mark) implements Action {}
 
     /// Makes this the view that clients read.
     record Publish(View view) implements Action {}

@@ -1,6 +1,5 @@
 package io.minidote.state;
 
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
 import java.time.Instant;
@@ -11,7 +10,7 @@ public sealed interface PointInTime {
     /// The state with exactly the events in `clock`.
     record Had(VectorClock clock) implements PointInTime {}
 
-    /// The last state of this replica without events from after `time`.
+    /// The state that this replica showed at `time`.
     ///
     /// @param strict whether a time before all data, or in the future, is refused; otherwise it
     ///   means no data, or the present data
@@ -32,19 +31,10 @@ public sealed interface PointInTime {
     }
 
     /// Whether all events of a saved state belong to this moment.
-    default boolean follows(SavedState saved) {
+    default boolean follows(SavedState saved, LogTimes times) {
         return switch (this) {
             case Had(var clock) -> clock.covers(saved.view().clock());
-            case At(var time, _) -> !latest(saved).instant().isAfter(time);
+            case At(var time, _) -> !times.shownAt(saved).isAfter(time);
         };
-    }
-
-    /// The time of the latest event of a saved state.
-    static HybridTime latest(SavedState saved) {
-        var latest = HybridTime.ZERO;
-        for (var head : saved.heads().values()) {
-            latest = latest.max(head.time());
-        }
-        return latest;
     }
 }

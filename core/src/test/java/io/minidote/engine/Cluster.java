@@ -33,6 +33,7 @@ import io.minidote.replica.WatchLimits;
 import io.minidote.state.DedupWindow;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.SavedState;
+import io.minidote.state.TimeMark;
 import io.minidote.state.View;
 import io.minidote.store.Layout;
 import io.minidote.transaction.Announcement;
@@ -69,6 +70,7 @@ final class Cluster {
     final class Machine {
         ReplicaId id;
         final List<Frame> log = new ArrayList<>();
+        final List<TimeMark> marks = new ArrayList<>();
         final Map<CallId, Response> replies =
                 new TreeMap<>((a, b) -> a.toString().compareTo(b.toString()));
         final Map<Long, List<WatchEvent>> events = new TreeMap<>();
@@ -231,6 +233,7 @@ final class Cluster {
                 onAction.accept(action);
                 switch (action) {
                     case Action.Append(var frame) -> log.add(frame);
+                    case Action.MarkTime(var mark) -> marks.add(mark);
                     case Action.Publish(var newest) -> {
                         view = newest;
                         published.add(newest);

@@ -20,6 +20,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.state.Digest;
 import io.minidote.state.Location;
+import io.minidote.state.LogTimes;
 import io.minidote.state.PointInTime;
 import io.minidote.state.SavedState;
 import io.minidote.state.Scope;
@@ -121,7 +122,8 @@ class PartsTest {
                 new PointInTimeReplay(
                         SavedState.NOTHING,
                         new PointInTime.Had(a.view.clock()),
-                        Scope.of(Set.of(TO.key())));
+                        Scope.of(Set.of(TO.key())),
+                        LogTimes.NONE);
         a.log.forEach(earlier::accept);
         assertThat(earlier.view().read(TO.map()).size()).isEqualTo(FIELDS);
     }

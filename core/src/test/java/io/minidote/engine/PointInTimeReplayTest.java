@@ -13,6 +13,7 @@ import io.minidote.engine.Cluster.Machine;
 import io.minidote.execution.PointInTimeReplay;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
+import io.minidote.state.LogTimes;
 import io.minidote.state.PointInTime;
 import io.minidote.state.SavedState;
 import io.minidote.state.Scope;
@@ -60,7 +61,7 @@ class PointInTimeReplayTest {
 
     private static PointInTimeReplay retrace(
             Machine at, SavedState from, PointInTime then, Scope scope) {
-        var retracing = new PointInTimeReplay(from, then, scope);
+        var retracing = new PointInTimeReplay(from, then, scope, LogTimes.of(at.marks));
         for (var frame : at.log.subList((int) from.appends(), at.log.size())) {
             assertThat(retracing.accept(frame)).isInstanceOf(Decoded.Value.class);
         }
@@ -100,11 +101,11 @@ class PointInTimeReplayTest {
         a.update(add("last"), increment(4));
 
         var then = new PointInTime.Had(clock);
-        assertThat(then.follows(saved)).isTrue();
+        assertThat(then.follows(saved, LogTimes.NONE)).isTrue();
         var view = retrace(a, saved, then, Scope.ALL).view();
         assertThat(elements(view)).isEqualTo(List.of());
         assertThat(view.read(COUNTER).value()).isEqualTo(3L);
-        assertThat(new PointInTime.Had(VectorClock.EMPTY).follows(saved)).isFalse();
+        assertThat(new PointInTime.Had(VectorClock.EMPTY).follows(saved, LogTimes.NONE)).isFalse();
     }
 
     @Test

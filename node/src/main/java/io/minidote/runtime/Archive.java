@@ -543,7 +543,11 @@ public final class Archive {
             var from =
                     incarnation
                             .snapshots()
-                            .prune(retention, incarnation.log()::bytesFrom, Instant.now());
+                            .prune(
+                                    retention,
+                                    incarnation.log()::bytesFrom,
+                                    incarnation.marks().times(),
+                                    Instant.now());
             countSnapshots(incarnation);
             var atMost = incarnation.log().affordable(needed);
             var pruned = incarnation.log().prune(retention.during(keptLog), from, stable, atMost);

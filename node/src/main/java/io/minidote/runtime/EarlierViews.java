@@ -95,7 +95,12 @@ public final class EarlierViews {
             throws IOException {
         var room = new ViewRoom();
         return switch (TimeTravel.to(
-                then, scope, incarnation.log(), incarnation.snapshots(), room::fits)) {
+                then,
+                scope,
+                incarnation.log(),
+                incarnation.snapshots(),
+                incarnation.marks().times(),
+                room::fits)) {
             case TimeTravel.Found.Seen(var view) -> new Response.Covered(view);
             case TimeTravel.Found.TooEarly(var oldest, var since) ->
                     new Response.TooEarly(abridged(oldest), since);

@@ -10,6 +10,7 @@ import io.minidote.storage.Progress;
 import io.minidote.storage.Snapshots;
 import io.minidote.storage.StablePoints;
 import io.minidote.storage.StoredSnapshot;
+import io.minidote.storage.TimeMarks;
 import io.minidote.store.Layout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,6 +34,7 @@ public record Incarnation(
         Replica replica,
         OperationLog log,
         StablePoints points,
+        TimeMarks marks,
         Snapshots snapshots,
         long replayedBytes) {
 
@@ -122,6 +124,7 @@ public record Incarnation(
                 replay.join().replica(),
                 log,
                 StablePoints.open(disk, log.appended(), POINTS_BYTES),
+                TimeMarks.open(disk, log.appended()),
                 snapshots,
                 replay.join().bytes());
     }
@@ -140,6 +143,7 @@ public record Incarnation(
                         storage.replica(), options.replica().apply(nonZero()), SavedState.NOTHING),
                 log,
                 points,
+                marks,
                 snapshots,
                 0);
     }

@@ -4,6 +4,7 @@ import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.broadcast.Frame;
 import io.minidote.replica.Input;
+import io.minidote.state.TimeMark;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.SyncMode;
 import java.io.IOException;
@@ -66,6 +67,7 @@ public final class LogWriter {
     private final AtomicBoolean hasLackedSpare = new AtomicBoolean();
 
     private final AtomicBoolean hasLostPoints = new AtomicBoolean();
+    private final AtomicBoolean hasLostMarks = new AtomicBoolean();
     private final AtomicLong appendedBytes = new AtomicLong();
     private final LatencyHistogram syncs = new LatencyHistogram();
 
@@ -231,6 +233,23 @@ public final class LogWriter {
         }
     }
 
+    /// Writes a mark before its frames, so that a killed process leaves none of them unmarked.
+    void mark(TimeMark mark) {
+        try {
+            current.get().marks().add(mark);
+        } catch (IOException lost) {
+            warnOfMarks(lost);
+        }
+    }
+
+    private void warnOfMarks(IOException lost) {
+        if (!hasLostMarks.getAndSet(true)) {
+            LOG.warn(
+                    "after a restart, earlier moments may be inexact, because log/times can't be written: {}",
+                    lost.getMessage());
+        }
+    }
+
     /// Lets the housekeeping make room for a peer's state of about this size.
     void expectState(long bytes) {
         var incarnation = current.get();
@@ -253,11 +272,24 @@ public final class LogWriter {
                         PRUNE_EVERY.toMillis(),
                         PRUNE_EVERY.toMillis(),
                         TimeUnit.MILLISECONDS);
+        var _ = housekeeping.scheduleWithFixedDelay(this::lookAfterMarks, 1, 1, TimeUnit.SECONDS);
         if (options.sync() == SyncMode.EVERYSEC) {
             var _ = housekeeping.scheduleWithFixedDelay(this::syncNow, 1, 1, TimeUnit.SECONDS);
         }
         if (options.sync() != SyncMode.OS) {
             var _ = housekeeping.scheduleWithFixedDelay(this::syncPoints, 1, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    private void lookAfterMarks() {
+        var incarnation = current.get();
+        try {
+            incarnation.marks().prune(incarnation.log().replayableFrom());
+            if (options.sync() != SyncMode.OS) {
+                incarnation.marks().sync();
+            }
+        } catch (IOException lost) {
+            warnOfMarks(lost);
         }
     }
 

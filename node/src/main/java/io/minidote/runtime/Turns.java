@@ -410,6 +410,7 @@ final class Turns {
     private void perform(Action action, List<Frame> frames) throws IOException {
         switch (action) {
             case Action.Append(var frame) -> frames.add(frame);
+            case Action.MarkTime(var mark) -> node.writer.mark(mark);
             case Action.Publish(var newest) -> publish(newest);
             case Action.Send(var peer, var envelope) -> {
                 node.strong.note(envelope);

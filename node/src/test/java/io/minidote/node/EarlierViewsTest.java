@@ -119,6 +119,28 @@ class EarlierViewsTest {
     }
 
     @Test
+    void updateCountsFromItsArrivalAlsoAfterARestart() throws IOException, InterruptedException {
+        try (var nodes = nodes("a", "b").with(Setting.LOG_HISTORY_TIME, Duration.ofDays(1))) {
+            nodes.openAll();
+            var first = new PointInTime.Had(added(nodes.get("a"), "first"));
+            assertThat(elements(nodes.get("b"), first)).containsExactly("first");
+            nodes.close("b");
+            var second = new PointInTime.Had(added(nodes.get("a"), "second"));
+            Thread.sleep(5);
+            var absent = new PointInTime.At(Instant.now());
+            Thread.sleep(5);
+            Nodes.awaitServing(nodes.open("b"));
+            assertThat(elements(nodes.get("b"), second)).containsExactly("first", "second");
+            var back = new PointInTime.At(Instant.now());
+            nodes.close("b");
+            Nodes.awaitServing(nodes.open("b"));
+            assertThat(elements(nodes.get("a"), absent)).containsExactly("first", "second");
+            assertThat(elements(nodes.get("b"), absent)).containsExactly("first");
+            assertThat(elements(nodes.get("b"), back)).containsExactly("first", "second");
+        }
+    }
+
+    @Test
     void onlyWhatFitsIsSeenWhole() throws IOException {
         try (var nodes =
                 nodes("a").with(Setting.LIMIT_EARLIER_VIEW, new Amount.Fixed(100_000)).openAll()) {

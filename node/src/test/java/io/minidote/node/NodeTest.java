@@ -200,7 +200,10 @@ class NodeTest {
             var log = nodes.data("a").resolve("log");
             Path segment;
             try (var files = Files.list(log)) {
-                segment = files.filter(each -> !each.endsWith("spare")).findFirst().orElseThrow();
+                segment =
+                        files.filter(each -> each.toString().endsWith(".log"))
+                                .findFirst()
+                                .orElseThrow();
             }
             try (var channel = FileChannel.open(segment, StandardOpenOption.WRITE)) {
                 channel.write(ByteBuffer.wrap(new byte[] {7, 7, 7}), 500);

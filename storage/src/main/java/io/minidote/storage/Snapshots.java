@@ -2,7 +2,7 @@ package io.minidote.storage;
 
 import io.minidote.base.Bytes;
 import io.minidote.codec.SavedCodec;
-import io.minidote.state.PointInTime;
+import io.minidote.state.LogTimes;
 import io.minidote.state.SavedState;
 import java.io.IOException;
 import java.time.Instant;
@@ -92,12 +92,13 @@ public final class Snapshots {
     ///
     /// @param bytesFrom the size of the log from an index on, [OperationLog#bytesFrom]
     /// @return the index from which on the log is needed
-    public synchronized long prune(Retention retention, LongUnaryOperator bytesFrom, Instant now)
+    public synchronized long prune(
+            Retention retention, LongUnaryOperator bytesFrom, LogTimes times, Instant now)
             throws IOException {
         var milestones = new ArrayList<Retention.Milestone>();
         for (var name : names().reversed()) {
             var logIndex = SnapshotFormat.logIndex(name);
-            var latest = retention.historyTime().isZero() ? now : latest(name, now);
+            var latest = retention.historyTime().isZero() ? now : latest(name, times, now);
             milestones.add(
                     new Retention.Milestone(logIndex, latest, bytesFrom.applyAsLong(logIndex)));
         }
@@ -131,9 +132,9 @@ public final class Snapshots {
 
     /// The time of the latest event in a snapshot. A damaged one counts as new, so that no older
     /// one is deleted because of it.
-    private Instant latest(String name, Instant now) throws IOException {
+    private Instant latest(String name, LogTimes times, Instant now) throws IOException {
         try {
-            return PointInTime.latest(stored(name).summary()).instant();
+            return times.shownAt(stored(name).summary());
         } catch (CorruptFile _) {
             return now;
         }

@@ -5,6 +5,7 @@ import io.minidote.broadcast.Frame;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SavedCodec;
 import io.minidote.execution.PointInTimeReplay;
+import io.minidote.state.LogTimes;
 import io.minidote.state.PointInTime;
 import io.minidote.state.SavedState;
 import io.minidote.state.Scope;
@@ -33,7 +34,7 @@ public final class TimeTravel {
         record Seen(View view) implements Found {}
 
         /// @param oldest all clocks that cover this one can be read
-        /// @param since the time of the latest event in it
+        /// @param since the time from which on this replica showed it
         record TooEarly(VectorClock oldest, Instant since) implements Found {}
 
         /// @param why the reason why there never was such a moment
@@ -45,6 +46,7 @@ public final class TimeTravel {
 
     private final OperationLog log;
     private final Snapshots snapshots;
+    private final LogTimes times;
     private final PointInTime then;
     private final Scope scope;
     private final LongPredicate fits;
@@ -55,11 +57,13 @@ public final class TimeTravel {
     private TimeTravel(
             OperationLog log,
             Snapshots snapshots,
+            LogTimes times,
             PointInTime then,
             Scope scope,
             LongPredicate fits) {
         this.log = log;
         this.snapshots = snapshots;
+        this.times = times;
         this.then = then;
         this.scope = scope;
         this.fits = fits;
@@ -74,11 +78,12 @@ public final class TimeTravel {
             Scope scope,
             OperationLog log,
             Snapshots snapshots,
+            LogTimes times,
             LongPredicate fits)
             throws IOException {
         for (var tries = 1; ; tries++) {
             try {
-                var travel = new TimeTravel(log, snapshots, then, scope, fits);
+                var travel = new TimeTravel(log, snapshots, times, then, scope, fits);
                 if (travel.begin()) {
                     return travel.found.orElseThrow();
                 }
@@ -106,7 +111,7 @@ public final class TimeTravel {
             }
             try {
                 oldest = stored.summary();
-                if (then.follows(oldest)) {
+                if (then.follows(oldest, times)) {
                     return read(stored);
                 }
             } catch (CorruptFile corrupt) {
@@ -119,7 +124,7 @@ public final class TimeTravel {
         if (damaged.isPresent()) {
             throw damaged.get();
         }
-        return end(new Found.TooEarly(oldest.view().clock(), PointInTime.latest(oldest).instant()));
+        return end(new Found.TooEarly(oldest.view().clock(), times.shownAt(oldest)));
     }
 
     private boolean end(Found found) {
@@ -140,7 +145,7 @@ public final class TimeTravel {
     }
 
     private boolean goOn(SavedState saved) throws IOException {
-        var retracing = new PointInTimeReplay(saved, then, scope);
+        var retracing = new PointInTimeReplay(saved, then, scope, times);
         if (!retracing.isDone() && !log.visit(saved.appends(), frame -> visit(retracing, frame))) {
             return false;
         }

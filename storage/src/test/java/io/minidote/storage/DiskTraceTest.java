@@ -8,6 +8,7 @@ import io.minidote.base.Bytes;
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.state.LogTimes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -147,7 +148,7 @@ class DiskTraceTest {
     private void snapshot(long logIndex) throws IOException {
         var open = Snapshots.open(snapshots);
         open.write(logIndex, List.of(Bytes.of("one"), Bytes.of("two")).iterator());
-        open.prune(NO_MORE, _ -> 0, Instant.EPOCH);
+        open.prune(NO_MORE, _ -> 0, LogTimes.NONE, Instant.EPOCH);
     }
 
     private void prune(long inSnapshots) throws IOException {

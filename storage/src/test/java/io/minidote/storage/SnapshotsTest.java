@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.base.Bytes;
+import io.minidote.state.LogTimes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -53,7 +54,8 @@ class SnapshotsTest {
         write(20, "twenty");
         write(30, "thirty", "", "more");
         var noHistory = new Retention(0, Duration.ZERO, 0, Duration.ZERO);
-        assertThat(Snapshots.open(disk).prune(noHistory, _ -> 0, Instant.EPOCH)).isEqualTo(20);
+        assertThat(Snapshots.open(disk).prune(noHistory, _ -> 0, LogTimes.NONE, Instant.EPOCH))
+                .isEqualTo(20);
         assertThat(disk.list())
                 .containsExactly(SnapshotFormat.fileName(20), SnapshotFormat.fileName(30));
         assertThat(newest(0)).contains("30 thirty  more");

@@ -38,6 +38,8 @@ public final class Outbox {
     /// The hashes of all frames in the log, and of those before it.
     public final HashChains chains = new HashChains();
 
+    public final TimeMarker timeMarker = new TimeMarker(this);
+
     private final Deque<Held> held = new ArrayDeque<>();
 
     /// The held actions of the current step. They wait until the whole step is persisted, because
@@ -223,6 +225,7 @@ public final class Outbox {
     }
 
     public List<Action> drain() {
+        timeMarker.endStep();
         var drained = actions;
         actions = new ArrayList<>();
         listed = 0;

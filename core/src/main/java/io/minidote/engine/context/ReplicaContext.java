@@ -329,6 +329,7 @@ public final class ReplicaContext {
 
     /// The whole state, up to the latest append.
     public SavedState saved() {
+        outbox.timeMarker.beforeSnapshot();
         return new SavedState(
                 outbox.appended(),
                 view(),
@@ -395,6 +396,7 @@ public final class ReplicaContext {
         var timeOfDay = machineClocks.now();
         hybridClock.tick(timeOfDay);
         stability.ignoreTimesAfter(hybridClock.horizon());
+        outbox.timeMarker.tick(timeOfDay, steadyTime);
     }
 
     /// The time that decides which keys have expired. It is the hybrid time as long as that is
@@ -427,6 +429,7 @@ public final class ReplicaContext {
             applier.accept(tagged, changedObjects);
         }
         blockedUpdates.delivered(tagged.payload().effects());
+        outbox.timeMarker.appended(tagged.time());
     }
 
     /// Counts the changed elements of a transaction in the log.
@@ -445,6 +448,7 @@ public final class ReplicaContext {
         watches.delivered(tagged, changedObjects.build());
         directDependencies.issued();
         outbox.append(own);
+        outbox.timeMarker.appended(tagged.time());
         count(tagged.payload());
         changed = true;
     }

@@ -22,6 +22,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Watched;
 import io.minidote.replica.Watcher;
+import io.minidote.state.LogTimes;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.PointInTime;
 import io.minidote.state.SavedState;
@@ -182,7 +183,9 @@ final class DoorNode implements ReplicaAccess {
                         answer.accept(new Response.TooEarly(adopted, Instant.EPOCH));
                     } else {
                         var whole = then.completed(newest.membership());
-                        var retracing = new PointInTimeReplay(SavedState.NOTHING, whole, scope);
+                        var retracing =
+                                new PointInTimeReplay(
+                                        SavedState.NOTHING, whole, scope, LogTimes.NONE);
                         log.forEach(retracing::accept);
                         answer.accept(
                                 retracing
@@ -455,6 +458,7 @@ final class DoorNode implements ReplicaAccess {
                 case Action.Propose propose -> replicas.propose(propose);
                 case Action.KeepLog _,
                         Action.DropDraft _,
+                        Action.MarkTime _,
                         Action.KeepState _,
                         Action.ToGroup _,
                         Action.OfFailover _,

@@ -176,6 +176,7 @@ public final class Measurement {
                 case Action.Draft(var slice, _, _) -> take(new Input.Drafted(slice));
                 case Action.KeepLog _,
                         Action.DropDraft _,
+                        Action.MarkTime _,
                         Action.KeepState _,
                         Action.ToGroup _,
                         Action.Hash _,

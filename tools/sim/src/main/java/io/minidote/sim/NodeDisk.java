@@ -24,6 +24,7 @@ import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.checker.Stock;
 import io.minidote.state.Digest;
+import io.minidote.state.LogTimes;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.storage.CorruptFile;
@@ -222,7 +223,9 @@ final class NodeDisk {
     }
 
     private void prune(VectorClock stable) throws IOException {
-        var inAll = snapshots.prune(node.retention(), log::bytesFrom, node.clock().now());
+        var inAll =
+                snapshots.prune(
+                        node.retention(), log::bytesFrom, LogTimes.NONE, node.clock().now());
         var pruned = log.prune(node.retention().during(keptLog), inAll, stable);
         run.tally.add(Count.SEGMENTS_PRUNED, pruned.segments());
         blockedBelow = pruned.heldBack() > 0 ? Optional.of(stable) : Optional.empty();

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.sim.checker.Event;
+import io.minidote.state.LogTimes;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
@@ -63,7 +64,7 @@ final class Revisits {
     }
 
     private TimeTravel.Found revisit(View view, PointInTime then) throws IOException {
-        var found = TimeTravel.to(then, Scope.ALL, log, snapshots, _ -> true);
+        var found = TimeTravel.to(then, Scope.ALL, log, snapshots, LogTimes.NONE, _ -> true);
         run.tell(new Event.Revisited(self, view, then, found));
         return found;
     }

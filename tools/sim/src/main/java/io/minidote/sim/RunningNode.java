@@ -460,7 +460,7 @@ final class RunningNode {
         var group = new ArrayList<Frame>();
         try {
             for (var action : actions) {
-                if (ComparisonTraffic.includes(action)) {
+                if (ComparisonTraffic.includes(action) || action instanceof Action.MarkTime) {
                     carryOut(action);
                     continue;
                 }
@@ -491,6 +491,7 @@ final class RunningNode {
     private void carryOut(Action action) throws IOException {
         switch (action) {
             case Action.Append append -> Invariant.check(false, "%s belongs into a group", append);
+            case Action.MarkTime _ -> {}
             case Action.Publish(var view) -> {
                 trace("publishes", view.clock(), view.clock().hashCode());
                 published = view;

@@ -7,6 +7,7 @@ import io.minidote.broadcast.Frame;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.state.LogTimes;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.DiskFull;
 import io.minidote.storage.LogOptions;
@@ -368,7 +369,9 @@ class PrunedLogCrashTest {
             var pruned =
                     log.prune(
                             retention,
-                            snapshots.orElseThrow().prune(retention, log::bytesFrom, Instant.EPOCH),
+                            snapshots
+                                    .orElseThrow()
+                                    .prune(retention, log::bytesFrom, LogTimes.NONE, Instant.EPOCH),
                             clockAt(random.nextInt(model.size() + 1)));
             happened("pruned", pruned.segments());
             happened("held back", pruned.heldBack());

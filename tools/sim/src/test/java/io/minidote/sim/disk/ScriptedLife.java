@@ -7,6 +7,7 @@ import io.minidote.broadcast.Frame;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.state.LogTimes;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFull;
@@ -266,7 +267,9 @@ final class ScriptedLife {
 
     private void prune(Open open) throws IOException {
         var retention = new Retention(0, Duration.ZERO, 0, Duration.ZERO);
-        var from = open.snapshots().prune(retention, open.log()::bytesFrom, Instant.EPOCH);
+        var from =
+                open.snapshots()
+                        .prune(retention, open.log()::bytesFrom, LogTimes.NONE, Instant.EPOCH);
         var pruned = open.log().prune(retention, from, open.promised().clock());
         if (pruned.segments() > 0) {
             happened("pruned");

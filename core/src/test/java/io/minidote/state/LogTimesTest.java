@@ -1,0 +1,92 @@
+package io.minidote.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.clock.HybridTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Each period of these tests has one frame. Times are seconds.
+class LogTimesTest {
+
+    private static final long DAY = 86_400;
+    private static final long NOON = 20_000 * DAY;
+
+    private final List<TimeMark> marks = new ArrayList<>();
+    private final List<Long> stamps = new ArrayList<>();
+
+    private void period(long begin, long stamp, long end) {
+        var index = stamps.size();
+        marks.add(new TimeMark(index, index, 1_000 * (NOON + begin), true));
+        marks.add(TimeMark.reading(index + 1, 1_000 * (NOON + end)));
+        stamps.add(NOON + stamp);
+    }
+
+    private List<Long> shown() {
+        var times = LogTimes.of(marks);
+        var shown = new ArrayList<Long>();
+        for (var stamp : stamps) {
+            var at = times.shownAt(shown.size(), HybridTime.at(Instant.ofEpochSecond(stamp)));
+            shown.add(at.getEpochSecond() - NOON);
+        }
+        return shown;
+    }
+
+    @Test
+    void timestampsCountAcrossLongStops() {
+        period(0, 5, 10);
+        period(DAY, DAY + 5, DAY + 10);
+        period(9 * DAY, 9 * DAY + 5, 9 * DAY + 10);
+        assertThat(shown()).containsExactly(5L, DAY + 5, 9 * DAY + 5);
+    }
+
+    @Test
+    void periodThatWasAheadStaysWrongWhenItsTimeHasCome() {
+        period(0, 5, 10);
+        period(DAY + 10, DAY + 15, DAY + 20);
+        period(20, DAY, 2 * DAY);
+        period(2 * DAY + 60, 3 * DAY, 3 * DAY);
+        assertThat(shown()).containsExactly(5L, 15L, DAY, 3 * DAY);
+    }
+
+    @Test
+    void severalWrongPeriodsKeepTheirOrder() {
+        period(0, 5, 10);
+        period(-NOON, 5 - NOON, 10 - NOON);
+        period(DAY, DAY + 5, DAY + 10);
+        period(30, 35, 40);
+        assertThat(shown()).containsExactly(5L, 15L, 25L, 35L);
+    }
+
+    @Test
+    void firstPeriodMayHaveBeenAhead() {
+        period(DAY, DAY + 5, DAY + 10);
+        period(10, 15, 20);
+        assertThat(shown()).containsExactly(5L, 15L);
+    }
+
+    @Test
+    void smallStepBackMovesNoEarlierFrame() {
+        period(0, 5, DAY);
+        period(DAY - 3, DAY, DAY + 10);
+        assertThat(shown()).containsExactly(5L, DAY);
+    }
+
+    @Test
+    void stepBackBeyondShortPeriodsDoesNotMakeAWrongOneRight() {
+        period(0, 0, 1);
+        period(-DAY, -DAY, 1 - DAY);
+        period(2, 2, 3);
+        period(-5, 0, 10);
+        assertThat(shown()).isSorted().allMatch(time -> time > -10);
+    }
+
+    @Test
+    void frameFromTheFutureWhoseMarkWasLostHidesNoLaterOne() {
+        period(0, DAY, 10);
+        period(20, 25, 30);
+        assertThat(shown()).containsExactly(0L, 25L);
+    }
+}
