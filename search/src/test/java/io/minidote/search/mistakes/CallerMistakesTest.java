@@ -330,21 +330,21 @@ class CallerMistakesTest {
 
     @Test
     void callsAfterCloseReturnOrSayThatTheNodeHasStopped() throws Throwable {
-        record Prepared(Executable callee, @Nullable Object receiver, Object[] arguments) {}
+        record Prepared(Executable callee, Object receiver, List<Object> arguments) {}
         var prepared = new ArrayList<Prepared>();
         for (var type : supportedTypes()) {
             for (var callee : isValue(type) ? List.<Executable>of() : Calls.of(type)) {
                 if (Calls.needsReceiver(callee) && !type.isRecord() && !STATELESS.contains(type)) {
                     var receiver = fixture.receiver(type, fixture.db);
                     prepared.add(
-                            new Prepared(callee, receiver, Calls.valid(callee, fixture.samples)));
+                            new Prepared(callee, receiver, List.of(Calls.valid(callee, fixture.samples))));
                 }
             }
         }
         fixture.close();
         for (var call : prepared) {
             try {
-                use(Calls.invoke(call.callee(), call.receiver(), call.arguments()));
+                use(Calls.invoke(call.callee(), call.receiver(), call.arguments().toArray()));
             } catch (NotDone.Stopped _) {
                 calls++;
             } catch (IllegalStateException thrown) {

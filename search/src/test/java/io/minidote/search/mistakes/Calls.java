@@ -103,7 +103,7 @@ final class Calls {
         try {
             return constructor.newInstance(valid(constructor, samples));
         } catch (ReflectiveOperationException failed) {
-            throw new AssertionError("add a sample of " + record, failed);
+            throw new LinkageError("add a sample of " + record, failed);
         }
     }
 
