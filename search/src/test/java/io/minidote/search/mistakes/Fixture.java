@@ -46,6 +46,8 @@ final class Fixture implements AutoCloseable {
                         List.of("a", "b"),
                         Configuration.defaults()
                                 .with(Setting.LIMIT_VALUE, (long) LONGEST_VALUE)
+                                .with(Setting.STRONG_TIMEOUT, Duration.ofMinutes(1))
+                                // Only the clocks of a stranger wait for this.
                                 .with(Setting.SESSION_TIMEOUT, Duration.ofMillis(20)));
         db = cluster.getFirst();
         peer = cluster.getLast();
