@@ -21,7 +21,7 @@ record GuardedIntent(Intent intent, @Nullable ShardMap shards) implements Intent
     static Intent decode(Function<Bytes, Intent> intents, Bytes command) {
         try {
             return NullCheck.of(intents.apply(command), "its intent");
-        } catch (RuntimeException thrown) {
+        } catch (Exception | AssertionError | LinkageError thrown) {
             LOG.error("a forwarded command can't be read", thrown);
             return _ -> new Outcome.Refused("the leader can't read the command: " + thrown);
         }

@@ -337,7 +337,10 @@ class CallerMistakesTest {
                 if (Calls.needsReceiver(callee) && !type.isRecord() && !STATELESS.contains(type)) {
                     var receiver = fixture.receiver(type, fixture.db);
                     prepared.add(
-                            new Prepared(callee, receiver, List.of(Calls.valid(callee, fixture.samples))));
+                            new Prepared(
+                                    callee,
+                                    receiver,
+                                    List.of(Calls.valid(callee, fixture.samples))));
                 }
             }
         }

@@ -140,7 +140,14 @@ final class Samples {
         add(PointInTime.class, new PointInTime.At(Instant.now()), new PointInTime.At(Instant.MIN));
         add(Scope.class, Scope.ALL);
         Intent nothing = _ -> new Intent.Outcome.Done(true);
-        add(Intent.class, nothing, (Intent) _ -> null, (Intent) _ -> { throw new Thrown(); });
+        add(
+                Intent.class,
+                nothing,
+                (Intent) _ -> null,
+                (Intent)
+                        _ -> {
+                            throw new Thrown();
+                        });
         add(Batch.class, Batch.of(List.of(nothing)), Batch.of(List.of()), failingBatch());
         add(
                 Codec.class,
