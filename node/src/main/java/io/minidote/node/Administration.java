@@ -376,8 +376,12 @@ public final class Administration {
     }
 
     private Answer found(List<String> words) {
-        if (!words.isEmpty()) {
-            throw refusal("found takes nothing more, not '%s'", said(words));
+        if (!words.isEmpty() && !words.equals(List.of(FORCE))) {
+            throw refusal("found takes nothing or %s, not '%s'", FORCE, said(words));
+        }
+        var objection = node.storage().objectionToFounding(node.view());
+        if (words.isEmpty() && objection.isPresent()) {
+            throw refusal("%s", objection.get());
         }
         node.found();
         return new Answer.Told("told to go on with what is here");

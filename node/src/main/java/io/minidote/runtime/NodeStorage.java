@@ -1,6 +1,7 @@
 package io.minidote.runtime;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.state.View;
 import io.minidote.storage.DataDirectory;
 import io.minidote.storage.Disk;
 import io.minidote.storage.FileDisk;
@@ -32,6 +33,21 @@ public interface NodeStorage extends Closeable {
 
     /// The replicas whose data is archived, the latest last.
     List<ReplicaId> setAside();
+
+    /// Why a node that shows `view` should not found a cluster. An empty cluster would get the
+    /// archived updates of this node, but neither its removals nor the updates of other nodes.
+    default Optional<String> objectionToFounding(View view) {
+        var archived = setAside();
+        if (archived.isEmpty() || !view.clock().isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                ("a new cluster would repeat only this node's own writes, and bring deleted keys"
+                                + " back. If no member is left, stop this node, and start it with"
+                                + " --new-replica --found on a copy of %s. `minidote admin found"
+                                + " --force` creates a new cluster anyway")
+                        .formatted(notesOn(archived.getLast()).path("")));
+    }
 
     /// The archived log of an earlier replica, for reading only; empty if it has been deleted.
     Optional<Disk> logAside(ReplicaId earlier);

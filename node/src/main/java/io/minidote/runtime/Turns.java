@@ -159,7 +159,11 @@ final class Turns {
             return;
         }
         if (node.options.founds()) {
-            node.tell(new Input.FoundCluster());
+            node.storage
+                    .objectionToFounding(node.gateway.view())
+                    .ifPresentOrElse(
+                            why -> LOG.warn("the setting found is ignored: {}", why),
+                            () -> node.tell(new Input.FoundCluster()));
         }
     }
 

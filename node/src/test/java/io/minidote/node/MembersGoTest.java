@@ -8,11 +8,16 @@ import static io.minidote.node.Nodes.told;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.base.Bytes;
 import io.minidote.codec.ClockText;
+import io.minidote.crdt.AddWinsSet;
+import io.minidote.replica.Change;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,6 +106,41 @@ class MembersGoTest {
             assertThat(a.view().clock().get(self))
                     .isLessThan(nodes.get("b").view().clock().get(self));
             assertThat(a.serving()).isInstanceOf(Serving.NotYet.class);
+        }
+    }
+
+    @Test
+    void foundBringsNoDeletedElementBackFromAnArchive() throws IOException {
+        try (var nodes = new Nodes(folder, "a", "b").openAll()) {
+            added(nodes.get("a"), "from a");
+            await().atMost(LONG).until(() -> elements(nodes.get("b")).contains("from a"));
+            var remove = new AddWinsSet.Operation.Remove(List.of(Bytes.of("deleted")));
+            var clock = added(nodes.get("b"), "deleted");
+            Nodes.update(nodes.get("b"), clock, new Change<>(Nodes.SET, remove));
+            var before = nodes.get("b").storage().replica();
+            told(nodes.get("b"), "leave");
+            nodes.close("a");
+            nodes.close("b");
+
+            var empty = nodes.with(Setting.FOUND, true).open("b");
+            await().atMost(LONG).until(() -> !empty.storage().replica().equals(before));
+            await().atMost(LONG).until(() -> told(empty, "status").contains("in aside/"));
+            // The setting would take effect with the next greeting.
+            await().during(Duration.ofSeconds(2))
+                    .atMost(LONG)
+                    .until(() -> empty.view().clock().isEmpty());
+            var archive = Path.of(empty.storage().notesOn(before).path(""));
+            assertThat(ask(empty, "found"))
+                    .isInstanceOf(Administration.Answer.Refused.class)
+                    .asString()
+                    .contains("bring deleted keys back", archive.toString());
+            nodes.close("b");
+
+            Files.move(archive, folder.resolve("archive"));
+            Files.move(nodes.data("b"), folder.resolve("empty"));
+            Files.move(folder.resolve("archive"), nodes.data("b"));
+            Nodes.awaitServing(nodes.with(Setting.NEW_REPLICA, true).open("b"));
+            assertThat(elements(nodes.get("b"))).containsExactly("from a");
         }
     }
 
