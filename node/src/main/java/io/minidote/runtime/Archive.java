@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
 
 /// Limits the space on disk: writes snapshots, and prunes the part of the log that they contain and
 /// no member lacks.
@@ -50,6 +51,11 @@ public final class Archive {
     private final SteadyClock clock;
     private final SnapshotPace pace = new SnapshotPace();
     private final SaveRequests requests = new SaveRequests();
+
+    /// Null unless the files lie in the heap.
+    private final @Nullable HeapFiles inHeap;
+
+    private final Retention retention;
 
     /// Time until the next attempt after a snapshot for which there was no room.
     private static final Duration RETRY_SNAPSHOT = Duration.ofSeconds(5);
@@ -105,10 +111,16 @@ public final class Archive {
 
     /// @param failed receives errors that stop the node, with the incarnation in which they
     ///   occurred
-    Archive(RuntimeOptions options, SteadyClock clock, BiConsumer<Incarnation, Throwable> failed) {
+    Archive(
+            RuntimeOptions options,
+            boolean isInHeap,
+            SteadyClock clock,
+            BiConsumer<Incarnation, Throwable> failed) {
         this.options = options;
         this.clock = clock;
         this.failed = failed;
+        inHeap = isInHeap ? new HeapFiles(options.memory().guest()) : null;
+        retention = isInHeap ? HeapFiles.retention(options.retention()) : options.retention();
         threshold =
                 new SnapshotThreshold(
                         options.snapshotLogBytes(), options.scalesSnapshotLog(), clock.now());
@@ -193,7 +205,14 @@ public final class Archive {
         return appended > bytesAtSnapshot;
     }
 
-    /// Whether a snapshot is due.
+    void noteWeight(long bytes) {
+        if (inHeap != null) {
+            inHeap.noteWeight(bytes);
+        }
+    }
+
+    /// Whether a snapshot is due. A node in memory waits here if it writes faster than its
+    /// snapshot.
     boolean due(Incarnation incarnation, long appended, Instant now) {
         var changes = incarnation.replica().changedElements() - changesAtSnapshot;
         var much = threshold.isReached(appended - bytesAtSnapshot, changes, newestBytes, now);
@@ -201,12 +220,19 @@ public final class Archive {
         var early = lacks(appended) && pressed;
         var isAsked = requests.areWaiting();
         var isDue = (much || late || early) && !now.isBefore(nextTry);
+        if (inHeap != null) {
+            var log = appended - bytesAtSnapshot;
+            if (capturing && inHeap.isOutrun(log)) {
+                var _ = options.memory().awaitSnapshot();
+            }
+            isDue = !capturing && inHeap.admits(isDue, !now.isBefore(nextTry), newestBytes, log);
+        }
         if (capturing || draft != null || !(isAsked || isDue)) {
             return false;
         }
         capturing = true;
         requests.begin();
-        if (!early && !isAsked) {
+        if (!early && !isAsked && inHeap == null) {
             pace.relax();
         }
         pressed = false;
@@ -221,7 +247,10 @@ public final class Archive {
         pace.hurry();
     }
 
-    void save(Incarnation incarnation, SavedState saved, long appended) {
+    void save(Incarnation incarnation, SavedState saved, long appended) throws IOException {
+        if (inHeap != null) {
+            incarnation.log().endSegment();
+        }
         var before = bytesAtSnapshot;
         changesAtSnapshot = incarnation.replica().changedElements();
         bytesAtSnapshot = appended;
@@ -231,9 +260,15 @@ public final class Archive {
                             try {
                                 incarnation.log().sync();
                                 write(incarnation, saved);
-                                LOG.info(
-                                        "wrote a snapshot of the first {} frames", saved.appends());
+                                LOG.atLevel(inHeap == null ? Level.INFO : Level.DEBUG)
+                                        .log(
+                                                "wrote a snapshot of the first {} frames",
+                                                saved.appends());
                                 tried = true;
+                                if (inHeap != null
+                                        && retention.equals(retention.withoutHistory())) {
+                                    var _ = incarnation.snapshots().keepNewest();
+                                }
                                 prune(incarnation, saved.view().stable());
                                 requests.end(null);
                                 if (!incarnation.log().prepareSpare(reserve)) {
@@ -502,7 +537,7 @@ public final class Archive {
     void expectState(Incarnation incarnation, VectorClock stable, long bytes) throws IOException {
         var needed = bytes + Math.max(bytes, reserve);
         if (!incarnation.log().canGrow(needed)) {
-            prune(incarnation, stable, options.retention(), needed);
+            prune(incarnation, stable, retention, needed);
         }
         if (incarnation.log().free() < needed) {
             makeRoom(incarnation, stable, needed);
@@ -514,10 +549,10 @@ public final class Archive {
     /// @param needed the bytes that are to be free
     private void makeRoom(Incarnation incarnation, VectorClock stable, long needed)
             throws IOException {
-        prune(incarnation, stable, options.retention().withoutHistory(), needed);
+        prune(incarnation, stable, retention.withoutHistory(), needed);
         if (!incarnation.log().canGrow(needed) && incarnation.snapshots().keepNewest()) {
             LOG.info("the disk is nearly full: only the newest snapshot is kept");
-            prune(incarnation, stable, options.retention(), needed);
+            prune(incarnation, stable, retention, needed);
             nextTry = Instant.EPOCH;
         }
     }
@@ -531,11 +566,10 @@ public final class Archive {
     /// Deletes unneeded snapshots, and the part of the log that all members have, or that has
     /// exceeded its limits.
     void prune(Incarnation incarnation, VectorClock stable) {
-        prune(incarnation, stable, options.retention(), reserve);
+        prune(incarnation, stable, retention, reserve);
     }
 
-    private void prune(
-            Incarnation incarnation, VectorClock stable, Retention retention, long needed) {
+    private void prune(Incarnation incarnation, VectorClock stable, Retention kept, long needed) {
         if (options.memory().isMerging()) {
             return; // it reads the log
         }
@@ -544,15 +578,15 @@ public final class Archive {
                     incarnation
                             .snapshots()
                             .prune(
-                                    retention,
+                                    kept,
                                     incarnation.log()::bytesFrom,
                                     incarnation.marks().times(),
                                     Instant.now());
             countSnapshots(incarnation);
             var atMost = incarnation.log().affordable(needed);
-            var pruned = incarnation.log().prune(retention.during(keptLog), from, stable, atMost);
+            var pruned = incarnation.log().prune(kept.during(keptLog), from, stable, atMost);
             heldBack = pruned.heldBack();
-            if (pruned.segments() > 0) {
+            if (pruned.segments() > 0 && inHeap == null) {
                 LOG.info("pruned {} segments of the log", pruned.segments());
             }
         } catch (IOException | RuntimeException broken) {

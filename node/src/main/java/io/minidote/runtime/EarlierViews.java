@@ -67,6 +67,7 @@ public final class EarlierViews {
             Thread.ofPlatform()
                     .daemon()
                     .name(thread)
+                    .uncaughtExceptionHandler((_, broken) -> loop.fail(broken))
                     .start(() -> {
                         Optional<Kept> made = Optional.empty();
                         Response response;

@@ -66,7 +66,7 @@ final class Lifecycle {
         this.mailbox = mailbox;
         this.incarnation = first;
         gateway = new ClientGateway(new ByteBudget(options.queueBytes()));
-        archive = new Archive(options, clock, this::failUnlessOver);
+        archive = new Archive(options, storage.log().isInHeap(), clock, this::failUnlessOver);
         writer =
                 new LogWriter(
                         options, clock, archive, gateway, () -> incarnation, this::failUnlessOver);

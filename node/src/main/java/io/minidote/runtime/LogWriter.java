@@ -12,12 +12,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Appends to the log, syncs it, and keeps disk space free for it.
 ///
@@ -113,7 +116,19 @@ public final class LogWriter {
                         Thread.ofPlatform()
                                 .daemon()
                                 .name(options.thread("housekeeping-"), 0)
-                                .factory());
+                                .uncaughtExceptionHandler(
+                                        (_, broken) -> failed.accept(current.get(), broken))
+                                .factory()) {
+                    /// A periodic task ends silently at its first error.
+                    @Override
+                    protected void afterExecute(Runnable task, @Nullable Throwable none) {
+                        if (task instanceof FutureTask<?> done
+                                && done.state() == Future.State.FAILED
+                                && done.exceptionNow() instanceof Error broken) {
+                            failed.accept(current.get(), broken);
+                        }
+                    }
+                };
         always = options.sync() == SyncMode.ALWAYS;
     }
 

@@ -61,6 +61,7 @@ final class MemoryReporter {
         var guard = node.options.memory();
         var objects = node.gateway.view().objects();
         var tables = objects.tables();
+        node.archive.noteWeight(objects.weight());
         if (guard.isScarce()) {
             node.archive.hurry();
         }

@@ -12,7 +12,6 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -154,9 +153,10 @@ final class HostProgram {
             }
         }
         check(db.string("0", "first").value().text().equals("value"), "a value is lost");
-        for (var i = 0; i < KEYS / 2; i++) {
-            db.lifetime("0", "k" + i).expireAt(Instant.EPOCH);
-        }
+        db.set("0", "k0").reset();
+        db.sequence("0", "k0").reset();
+        db.map("0", "k0").reset();
+        db.string("0", "k0").reset();
         own.clear();
         for (var accepted = 0; accepted < 5; ) {
             try {
