@@ -2,19 +2,25 @@ package io.minidote.sim;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.checker.WrongClocksLeaveNoTrace;
 import io.minidote.state.LogTimes;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
+import io.minidote.state.TimeMark;
 import io.minidote.state.View;
+import io.minidote.storage.Disk;
+import io.minidote.storage.DiskFull;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Snapshots;
+import io.minidote.storage.TimeMarks;
 import io.minidote.storage.TimeTravel;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 
 /// Remembers some views that a replica has published, and checks that reads of these moments give
-/// the same.
+/// the same. Only runs with [Feature#WRONG_CLOCKS] keep the time marks of the log.
 final class Revisits {
 
     /// Number of views of which one is remembered.
@@ -27,13 +33,29 @@ final class Revisits {
     private final OperationLog log;
     private final Snapshots snapshots;
     private final Deque<View> remembered = new ArrayDeque<>();
+    private final Optional<TimeMarks> marks;
     private long publications;
 
-    Revisits(Run run, ReplicaId self, OperationLog log, Snapshots snapshots) {
+    Revisits(Run run, ReplicaId self, Disk disk, OperationLog log, Snapshots snapshots)
+            throws IOException {
         this.run = run;
         this.self = self;
         this.log = log;
         this.snapshots = snapshots;
+        marks =
+                run.has(Feature.WRONG_CLOCKS)
+                        ? Optional.of(TimeMarks.open(disk, log.appended()))
+                        : Optional.empty();
+    }
+
+    void mark(TimeMark mark) throws IOException {
+        try {
+            if (marks.isPresent()) {
+                marks.get().add(mark);
+            }
+        } catch (DiskFull _) {
+            // The write is repeated after the next snapshot.
+        }
     }
 
     void published(View view) {
@@ -45,8 +67,36 @@ final class Revisits {
         }
     }
 
-    /// Reads one of them again, by its clock and by its time.
-    void next() throws IOException {
+    /// Reads earlier moments, after a snapshot.
+    void next(View latest) throws IOException {
+        if (run.has(Feature.EARLIER_VIEWS)) {
+            readRemembered();
+        }
+        if (marks.isPresent()) {
+            readAround(latest, marks.get().times());
+            try {
+                marks.get().prune(log.replayableFrom());
+            } catch (DiskFull _) {
+                // The same.
+            }
+        }
+    }
+
+    /// Reads a moment before the run, and one after the latest view.
+    private void readAround(View latest, LogTimes times) throws IOException {
+        var margin = WrongClocksLeaveNoTrace.MARGIN;
+        var now = DriftingClock.BEGINNING.plusNanos(run.agenda.micros() * 1_000);
+        var before = read(new PointInTime.At(DriftingClock.BEGINNING.minus(margin), false), times);
+        var after = read(new PointInTime.At(now.plus(margin), false), times);
+        run.tell(new Event.MomentsRead(self, latest, before, after));
+    }
+
+    private TimeTravel.Found read(PointInTime then, LogTimes times) throws IOException {
+        return TimeTravel.to(then, Scope.ALL, log, snapshots, times, _ -> true);
+    }
+
+    /// Reads a view again, by its clock and by the timestamp of its latest event.
+    private void readRemembered() throws IOException {
         if (remembered.isEmpty()) {
             return;
         }
@@ -64,7 +114,7 @@ final class Revisits {
     }
 
     private TimeTravel.Found revisit(View view, PointInTime then) throws IOException {
-        var found = TimeTravel.to(then, Scope.ALL, log, snapshots, LogTimes.NONE, _ -> true);
+        var found = read(then, LogTimes.NONE);
         run.tell(new Event.Revisited(self, view, then, found));
         return found;
     }

@@ -122,7 +122,8 @@ final class RunningNode {
             OperationLog log,
             NodePoints points,
             Snapshots snapshots,
-            Map<ReplicaId, Head> heads) {
+            Map<ReplicaId, Head> heads)
+            throws IOException {
         this.node = node;
         this.settings = settings;
         this.subject = subject;
@@ -136,7 +137,7 @@ final class RunningNode {
         disk = new NodeDisk(node, settings.release(), log, snapshots, heads, this::take);
         lanes = new TransferLanes(node, this, new Chance(settings.freshCluster()).split());
         transfers = new StateFiles(snapshots, self, CHUNK_BYTES, lanes);
-        revisits = new Revisits(run, self, log, snapshots);
+        revisits = new Revisits(run, self, folder, log, snapshots);
         comparisons = new ComparisonTraffic(run.agenda, new Chance(settings.freshCluster()));
         if (settings.release() != Release.ANNOUNCED) {
             run.tally.add(Count.EARLIER_RELEASE_STARTED);
@@ -491,7 +492,7 @@ final class RunningNode {
     private void carryOut(Action action) throws IOException {
         switch (action) {
             case Action.Append append -> Invariant.check(false, "%s belongs into a group", append);
-            case Action.MarkTime _ -> {}
+            case Action.MarkTime(var mark) -> revisits.mark(mark);
             case Action.Publish(var view) -> {
                 trace("publishes", view.clock(), view.clock().hashCode());
                 published = view;
@@ -573,8 +574,8 @@ final class RunningNode {
     }
 
     private void save(SavedState saved) throws IOException {
-        if (disk.save(saved, published.stable()) && run.has(Feature.EARLIER_VIEWS)) {
-            revisits.next();
+        if (disk.save(saved, published.stable())) {
+            revisits.next(published);
         }
     }
 

@@ -206,7 +206,8 @@ public final class Simulation {
 
     private void live() {
         chooseClients();
-        while (events < run.setup.events(options.steps())) {
+        var wrongClock = new WrongClock(run, nodes, network);
+        while (events < run.setup.events(options.steps()) || wrongClock.isBusy()) {
             next();
         }
         run.isCalm = true;

@@ -40,6 +40,8 @@ public final class Checkers {
                 new LivesEndWithTheirValues(),
                 new NoLifeIsLost(),
                 new RightTime(),
+                new WrongClocksLeaveNoTrace(),
+                new CountsMatchKeys(),
                 new EachServedInTurn(),
                 new NothingUnread(),
                 new HeardInOrder(),

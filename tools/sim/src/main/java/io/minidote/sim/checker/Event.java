@@ -221,6 +221,16 @@ public sealed interface Event {
     /// A machine's clock has jumped, or was corrected. Replicas go by other times from now on.
     record ClockChanged() implements Event {}
 
+    /// From now on replicas may use a time that is hours wrong, or none does.
+    record ClockHoursWrong(boolean isWrong) implements Event {}
+
+    /// A replica was asked for two moments by their right times.
+    ///
+    /// @param before the result for a time well before the run
+    /// @param after the result for a time well after it has published `view`
+    record MomentsRead(ReplicaId at, View view, TimeTravel.Found before, TimeTravel.Found after)
+            implements Event {}
+
     /// All clocks have been right for long enough that every replica can know.
     ///
     /// @param now the right time

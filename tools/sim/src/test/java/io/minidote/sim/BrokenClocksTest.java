@@ -1,0 +1,93 @@
+package io.minidote.sim;
+
+import static io.minidote.sim.BrokenReplicas.breaking;
+import static io.minidote.sim.BrokenReplicas.checker;
+import static io.minidote.sim.BrokenReplicas.publishing;
+import static io.minidote.sim.DrawnFeaturesTest.with;
+
+import io.minidote.clock.HybridTime;
+import io.minidote.replica.Action;
+import io.minidote.replica.Input;
+import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.state.View;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Replicas that keep the traces of a wrong clock on purpose: a checker notices.
+@Tag("slow")
+class BrokenClocksTest {
+
+    private static final String NO_TRACE = "wrong clocks leave no trace";
+
+    @Test
+    void momentsFollowTheTimestamps() {
+        checker(NO_TRACE)
+                .from(10)
+                .in(with(Feature.WRONG_CLOCKS))
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        return actions.stream()
+                                                .filter(it -> !(it instanceof Action.MarkTime))
+                                                .toList();
+                                    }
+                                }));
+    }
+
+    @Test
+    void theTimeNeverGoesBack() {
+        checker(NO_TRACE)
+                .in(with(Feature.WRONG_CLOCKS))
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    private Instant latest = Instant.EPOCH;
+
+                                    @Override
+                                    Input input(Input input) {
+                                        if (input instanceof Input.Tick(var now, var clock)) {
+                                            latest = clock.isAfter(latest) ? clock : latest;
+                                            return new Input.Tick(now, latest);
+                                        }
+                                        return input;
+                                    }
+                                }));
+    }
+
+    @Test
+    void keysStayCountedAtTheWrongTime() {
+        checker("counts match keys")
+                .in(with(Feature.WRONG_CLOCKS, Feature.EXPIRY))
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    private View before = View.EMPTY;
+
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        return publishing(actions, this::stale);
+                                    }
+
+                                    private View stale(View next) {
+                                        var isBack = next.time().compareTo(before.time()) < 0;
+                                        var shown = isBack ? at(before, next.time()) : next;
+                                        before = next;
+                                        return shown;
+                                    }
+                                }));
+    }
+
+    private static View at(View view, HybridTime time) {
+        return new View(
+                view.clock(),
+                view.stable(),
+                time,
+                view.objects(),
+                view.membership(),
+                view.answers());
+    }
+}
