@@ -27,7 +27,8 @@ class BrokenLeavesTest {
 
     @Test
     void theLastMemberLeavesToo() {
-        search().notices(
+        search().from(2)
+                .notices(
                         breaking(real ->
                                 new Broken(real) {
                                     @Override
