@@ -74,7 +74,14 @@ class BusyWriterTest {
         new Random(1).nextBytes(noise);
         client.send("SET", "noise", HexFormat.of().formatHex(noise));
         client.send("SET", "k", "new");
+    }
+
+    /// Ends a pipeline with a read, and returns when the node has accepted all of it.
+    private static void awaitAccepted(RespConnection client, RespConnection other)
+            throws IOException {
+        client.send("STRLEN", "k");
         client.flush();
+        eventually(() -> assertThat(other.call("CLIENT", "LIST").text()).contains("cmd=strlen"));
     }
 
     private static void awaitKey(RespConnection client, String key) {
@@ -110,11 +117,12 @@ class BusyWriterTest {
                 var atB = nodes.connect(0, 1)) {
             sendScripts(client, "n", 50);
             sendLate(client);
-            awaitKey(other, "n");
+            awaitAccepted(client, other);
             var stop = CompletableFuture.runAsync(() -> nodes.stop(0, 0));
 
             receiveCounts(client, 50);
             assertThat(List.of(client.receive(), client.receive())).containsOnly(OK);
+            assertThat(client.receive().number()).isEqualTo(3);
             assertThatThrownBy(client::receive).isInstanceOf(IOException.class);
             assertThat(atB.call("GET", "k")).isEqualTo(new Reply.Text("new"));
             stop.join();
@@ -186,8 +194,9 @@ class BusyWriterTest {
                 var second = node.connect();
                 var operator = node.connect()) {
             var library =
-                    "#!lua name=lib\nredis.register_function('count', function(KEYS, ARGV) %s end)";
-            operator.call("FUNCTION", "LOAD", library.formatted(COUNT)).orFail();
+                    "#!lua name=lib\nredis.register_function('count', function(KEYS, ARGV) %s end)"
+                            .formatted(COUNT);
+            operator.call("FUNCTION", "LOAD", library).orFail();
             sendScripts(first, "a", 8);
             first.send("MULTI");
             first.send("INCR", "a");
@@ -201,8 +210,8 @@ class BusyWriterTest {
             awaitKey(operator, "b");
             var _ = occupy(node.server().node(), 20);
 
-            for (var command : commands.split(",")) {
-                operator.call(command.split(" ")).orFail();
+            for (var command : commands.split(",", -1)) {
+                operator.call(command.split(" ", -1)).orFail();
             }
             assertThat(operator.call("MGET", "a", "b", "java").texts())
                     .containsExactly("9", "8", "20");
