@@ -119,7 +119,7 @@ public final class LogWriter {
                                 .uncaughtExceptionHandler(
                                         (_, broken) -> failed.accept(current.get(), broken))
                                 .factory()) {
-                    /// A periodic task ends silently at its first error.
+                    // A periodic task ends silently at its first error.
                     @Override
                     protected void afterExecute(Runnable task, @Nullable Throwable none) {
                         if (task instanceof FutureTask<?> done

@@ -18,7 +18,7 @@ class GuestHeapTest {
 
     @TempDir private Path folder;
 
-    private record Case(String scenario, String nodes, String collector, int mebibytes) {}
+    record Case(String scenario, String nodes, String collector, int mebibytes) {}
 
     static List<Case> cases() {
         return Cases.first(

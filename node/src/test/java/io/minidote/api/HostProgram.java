@@ -184,7 +184,7 @@ final class HostProgram {
     /// The program's data dies after it has grown old, so the heap is always full of garbage.
     private void makeGarbage() {
         hold(65);
-        var large = (int) (Runtime.getRuntime().maxMemory() / 64);
+        var large = (int) Math.min(4 << 20, Runtime.getRuntime().maxMemory() / 64);
         for (var i = 0; i < 300; i++) {
             for (var j = 0; j < own.size() / 50; j++) {
                 own.set(random.nextInt(own.size()), new byte[BLOCK]);
