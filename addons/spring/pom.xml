@@ -11,7 +11,18 @@
     </parent>
     <artifactId>minidote-spring-boot-starter</artifactId>
     <name>Minidote spring</name>
-    <description>A node and sessions as beans of a Spring Boot program.</description>
+    <description>A node in a Spring Boot program, with health, metrics, caches and web sessions.</description>
+
+    <properties>
+        <!-- Those of the Boot in spring-boot.version. The example runs on both generations of Boot. -->
+        <spring.version>7.1.0</spring.version>
+        <spring-session.version>4.2.0</spring-session.version>
+        <spring-security.version>7.2.0</spring-security.version>
+        <micrometer.version>1.18.0</micrometer.version>
+        <servlet.version>6.1.0</servlet.version>
+        <spring-boot3.version>3.5.16</spring-boot3.version>
+        <jackson2.version>2.22.3</jackson2.version>
+    </properties>
 
     <dependencies>
         <dependency>
@@ -24,10 +35,93 @@
             <artifactId>spring-boot-starter</artifactId>
             <version>${spring-boot.version}</version>
         </dependency>
+
+        <!-- Each of these switches a part of the starter on, if the program has it. -->
+        <dependency>
+            <!-- The ports for Redis and HTTP clients. -->
+            <groupId>io.minidote</groupId>
+            <artifactId>minidote-http</artifactId>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-health</artifactId>
+            <version>${spring-boot.version}</version>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
+            <!-- The health API of Boot 3, in another package. -->
+            <groupId>org.springframework.boot</groupId>
+            <artifactId>spring-boot-actuator</artifactId>
+            <version>${spring-boot3.version}</version>
+            <optional>true</optional>
+            <exclusions>
+                <exclusion>
+                    <groupId>*</groupId>
+                    <artifactId>*</artifactId>
+                </exclusion>
+            </exclusions>
+        </dependency>
+        <dependency>
+            <groupId>io.micrometer</groupId>
+            <artifactId>micrometer-core</artifactId>
+            <version>${micrometer.version}</version>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.session</groupId>
+            <artifactId>spring-session-core</artifactId>
+            <version>${spring-session.version}</version>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework</groupId>
+            <artifactId>spring-web</artifactId>
+            <version>${spring.version}</version>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
+            <groupId>jakarta.servlet</groupId>
+            <artifactId>jakarta.servlet-api</artifactId>
+            <version>${servlet.version}</version>
+            <scope>provided</scope>
+        </dependency>
+        <dependency>
+            <!-- Cached values and attributes of sessions as JSON. -->
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
+            <!-- The same under Boot 3. -->
+            <groupId>com.fasterxml.jackson.core</groupId>
+            <artifactId>jackson-databind</artifactId>
+            <version>${jackson2.version}</version>
+            <optional>true</optional>
+        </dependency>
+        <dependency>
+            <!-- Its modules for Jackson, for logins in sessions. -->
+            <groupId>org.springframework.security</groupId>
+            <artifactId>spring-security-core</artifactId>
+            <version>${spring-security.version}</version>
+            <optional>true</optional>
+        </dependency>
+
         <dependency>
             <groupId>org.springframework.boot</groupId>
             <artifactId>spring-boot-test</artifactId>
             <version>${spring-boot.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.springframework.security</groupId>
+            <artifactId>spring-security-web</artifactId>
+            <version>${spring-security.version}</version>
+            <scope>test</scope>
+        </dependency>
+        <dependency>
+            <groupId>org.awaitility</groupId>
+            <artifactId>awaitility</artifactId>
             <scope>test</scope>
         </dependency>
     </dependencies>

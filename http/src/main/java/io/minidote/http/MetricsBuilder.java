@@ -78,7 +78,7 @@ final class MetricsBuilder implements MetricSink {
                 CounterSnapshot.builder()
                         .name(name)
                         .help(help)
-                        .dataPoint(CounterDataPointSnapshot.builder().value(value).build())
+                        .dataPoint(CounterDataPointSnapshot.builder().value((double) value).build())
                         .build());
     }
 

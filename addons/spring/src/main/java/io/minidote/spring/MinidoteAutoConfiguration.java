@@ -2,14 +2,20 @@ package io.minidote.spring;
 
 import io.minidote.api.Minidote;
 import io.minidote.api.Session;
+import io.minidote.node.PortWarnings;
+import io.minidote.node.Setting;
 import java.io.IOException;
+import java.util.List;
 import org.springframework.beans.factory.config.ConfigurableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.logging.LogLevel;
+import org.springframework.boot.logging.LoggingSystem;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Scope;
-import org.springframework.core.env.ConfigurableEnvironment;
-import org.springframework.core.env.Environment;
 
 /// Opens a node for the program, and closes it with the program.
 ///
@@ -19,14 +25,42 @@ import org.springframework.core.env.Environment;
 @AutoConfiguration
 public class MinidoteAutoConfiguration {
 
-    /// The node; the program's own bean of this type takes its place.
-    @Bean(destroyMethod = "close")
-    @ConditionalOnMissingBean
-    public Minidote minidote(Environment environment) throws IOException {
-        var settings = new SpringSettings((ConfigurableEnvironment) environment);
-        return settings.isInMemory()
-                ? Minidote.inMemory()
-                : Minidote.open(settings.configuration());
+    /// The node and its ports. The program's own bean of the type [Minidote] replaces both.
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnMissingBean(Minidote.class)
+    static class ConfiguredNode {
+
+        @Bean(destroyMethod = "close")
+        Minidote minidote(ConfigurableApplicationContext context) throws IOException {
+            var settings = new SpringSettings(context.getEnvironment());
+            var configuration = settings.configuration();
+            var classes = context.getClassLoader();
+            new IdleSettings(configuration, classes).refuse();
+            if (configuration.isSet(Setting.LOG_LEVEL)) {
+                var level = LogLevel.valueOf(configuration.get(Setting.LOG_LEVEL).name());
+                LoggingSystem.get(Minidote.class.getClassLoader())
+                        .setLogLevel("io.minidote", level);
+            }
+            if (!settings.isInMemory()) {
+                PortWarnings.check(configuration);
+                return Minidote.open(configuration);
+            }
+            // A test overrides the properties of a cluster with this one switch.
+            var alone =
+                    configuration
+                            .with(Setting.PEER_HOST, Setting.PEER_HOST.byDefault())
+                            .with(Setting.WRITE_COPIES, 1)
+                            .with(Setting.WRITE_SITES, 1)
+                            .with(Setting.STRONG_VOTERS, List.of());
+            PortWarnings.check(alone);
+            return Minidote.inMemory(alone);
+        }
+
+        @Bean(destroyMethod = "close")
+        @Lazy(false)
+        MinidotePorts minidotePorts(Minidote minidote) throws IOException {
+            return MinidotePorts.open(minidote.node());
+        }
     }
 
     /// A new session for each place that asks for one: it reads its own writes.

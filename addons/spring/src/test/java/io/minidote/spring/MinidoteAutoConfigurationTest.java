@@ -11,18 +11,15 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
-import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.core.env.StandardEnvironment;
-import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 class MinidoteAutoConfigurationTest {
 
-    private final ApplicationContextRunner program = programWith(Map.of());
+    private final ApplicationContextRunner program = Programs.plain();
 
     @TempDir private Path folder;
 
@@ -64,7 +61,7 @@ class MinidoteAutoConfigurationTest {
 
     @Test
     void variablesOfTheLauncherAndOfKubernetesAreNoSettings() {
-        programWith(
+        Programs.withVariables(
                         Map.of(
                                 "MINIDOTE_DATA_DIR", folder.toString(),
                                 "MINIDOTE_JAVA_HOME", "/opt/java",
@@ -86,7 +83,8 @@ class MinidoteAutoConfigurationTest {
     @Test
     void variablesOverrideFilesAndArgumentsOverrideVariables() throws IOException {
         var environment = new StandardEnvironment();
-        isolate(environment, Map.of("MINIDOTE_CLOCK_MAX_DRIFT", "7 s", "MINIDOTE_NODE_NAME", "a"));
+        Programs.isolate(
+                environment, Map.of("MINIDOTE_CLOCK_MAX_DRIFT", "7 s", "MINIDOTE_NODE_NAME", "a"));
         var sources = environment.getPropertySources();
         sources.addFirst(new SimpleCommandLinePropertySource("--minidote.node.name=b"));
         sources.addLast(
@@ -106,25 +104,10 @@ class MinidoteAutoConfigurationTest {
 
     @Test
     void aWrongVariableStopsTheProgramWithASuggestion() {
-        programWith(Map.of("MINIDOTE_LOG_SNC", "always"))
+        Programs.withVariables(Map.of("MINIDOTE_LOG_SNC", "always"))
                 .run(context ->
                         assertThat(context.getStartupFailure())
                                 .rootCause()
                                 .hasMessageContaining("did you mean MINIDOTE_LOG_SYNC?"));
-    }
-
-    private static ApplicationContextRunner programWith(Map<String, Object> variables) {
-        return new ApplicationContextRunner()
-                .withInitializer(context -> isolate(context.getEnvironment(), variables))
-                .withConfiguration(AutoConfigurations.of(MinidoteAutoConfiguration.class));
-    }
-
-    /// Replaces the variables and system properties of the build.
-    private static void isolate(
-            ConfigurableEnvironment environment, Map<String, Object> variables) {
-        var name = StandardEnvironment.SYSTEM_ENVIRONMENT_PROPERTY_SOURCE_NAME;
-        var sources = environment.getPropertySources();
-        sources.replace(name, new SystemEnvironmentPropertySource(name, variables));
-        sources.remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
     }
 }

@@ -1,0 +1,63 @@
+package io.minidote.spring.cache;
+
+import io.minidote.api.Minidote;
+import io.minidote.spring.MinidoteAutoConfiguration;
+import io.minidote.spring.values.StoredValues;
+import java.time.Duration;
+import java.util.Map;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.interceptor.CacheAspectSupport;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.ConditionContext;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.core.type.AnnotatedTypeMetadata;
+
+/// Keeps the caches of `@EnableCaching` in the node, unless the program has chosen another store.
+@AutoConfiguration(
+        after = MinidoteAutoConfiguration.class,
+        beforeName = {
+            "org.springframework.boot.autoconfigure.cache.CacheAutoConfiguration",
+            "org.springframework.boot.cache.autoconfigure.CacheAutoConfiguration"
+        })
+@ConditionalOnBean(CacheAspectSupport.class)
+@ConditionalOnSingleCandidate(Minidote.class)
+@ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
+@Conditional(MinidoteCacheAutoConfiguration.NoCacheType.class)
+public class MinidoteCacheAutoConfiguration {
+
+    @Bean
+    CacheManager cacheManager(Minidote minidote, ApplicationContext context) {
+        var properties = Binder.get(context.getEnvironment());
+        var usual =
+                properties
+                        .bind("minidote.cache.time-to-live", Duration.class)
+                        .orElseGet(() -> Duration.ZERO);
+        var byCache =
+                properties
+                        .bind(
+                                "minidote.cache.times-to-live",
+                                Bindable.mapOf(String.class, Duration.class))
+                        .orElseGet(Map::of);
+        if (usual.isNegative() || byCache.values().stream().anyMatch(Duration::isNegative)) {
+            throw new IllegalArgumentException(
+                    "a time to live in minidote.cache is negative; 0 stands for no expiry");
+        }
+        return new MinidoteCacheManager(
+                minidote, StoredValues.of(context), name -> byCache.getOrDefault(name, usual));
+    }
+
+    static final class NoCacheType implements Condition {
+        @Override
+        public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
+            return !context.getEnvironment().containsProperty("spring.cache.type");
+        }
+    }
+}

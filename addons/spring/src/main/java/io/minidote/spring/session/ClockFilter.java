@@ -1,0 +1,183 @@
+package io.minidote.spring.session;
+
+import io.minidote.api.Minidote;
+import io.minidote.api.NotDone;
+import io.minidote.base.Decoded;
+import io.minidote.clock.VectorClock;
+import io.minidote.codec.ClockText;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import org.springframework.core.Ordered;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.ResponseCookie;
+import org.springframework.session.web.http.SessionRepositoryFilter;
+import org.springframework.web.filter.OncePerRequestFilter;
+import org.springframework.web.util.WebUtils;
+
+/// Carries the node's clock in a cookie. The next request waits until its node has these updates,
+/// so a user reads own writes at any instance.
+///
+/// The cookie needs no signature. A forged clock only makes its own request wait, and never reaches
+/// a response or the data.
+final class ClockFilter extends OncePerRequestFilter implements Ordered {
+
+    private static final String COOKIE = "minidote-clock";
+
+    /// A user whose site is lost continues with older data after this time.
+    private static final Duration LIFETIME = Duration.ofMinutes(1);
+
+    /// Waiting requests take at most this number of the server's threads.
+    private static final int MAX_WAITING = 64;
+
+    private static final String UNKNOWN_CLUSTER = "0";
+
+    private final Minidote db;
+    private final Semaphore waiting = new Semaphore(MAX_WAITING);
+
+    ClockFilter(Minidote db) {
+        this.db = db;
+    }
+
+    /// Around the loading and saving of the session.
+    @Override
+    public int getOrder() {
+        return SessionRepositoryFilter.DEFAULT_ORDER - 1;
+    }
+
+    @Override
+    protected boolean shouldNotFilterAsyncDispatch() {
+        return false;
+    }
+
+    @Override
+    protected boolean shouldNotFilterErrorDispatch() {
+        return false;
+    }
+
+    @Override
+    protected void doFilterInternal(
+            HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+            throws ServletException, IOException {
+        if (!clockOf(request).map(this::arrives).orElse(true)) {
+            response.setStatus(HttpServletResponse.SC_SERVICE_UNAVAILABLE);
+            response.setHeader(HttpHeaders.RETRY_AFTER, "1");
+            return;
+        }
+        var cookie = new ClockCookie(request, response);
+        try {
+            chain.doFilter(request, new ObservedResponse(response, cookie::refresh));
+        } finally {
+            if (!request.isAsyncStarted()) { // else another thread may have the response
+                cookie.refresh();
+            }
+        }
+    }
+
+    /// The clock of another cluster would never arrive, as after the restart of a node in memory.
+    private Optional<VectorClock> clockOf(HttpServletRequest request) {
+        var cookie = WebUtils.getCookie(request, COOKIE);
+        var parts = cookie == null ? new String[0] : cookie.getValue().split("\\.", -1);
+        return parts.length == 2
+                        && isOwnCluster(parts[0])
+                        && ClockText.parse(parts[1])
+                                instanceof Decoded.Value<VectorClock>(var clock)
+                ? Optional.of(clock)
+                : Optional.empty();
+    }
+
+    private boolean isOwnCluster(String id) {
+        var own = cluster();
+        return id.equals(own) || id.equals(UNKNOWN_CLUSTER) || own.equals(UNKNOWN_CLUSTER);
+    }
+
+    private String cluster() {
+        return db.node()
+                .status()
+                .map(status -> Long.toHexString(status.cluster()))
+                .orElse(UNKNOWN_CLUSTER);
+    }
+
+    /// Waits for `session.timeout` at most.
+    private boolean arrives(VectorClock clock) {
+        if (present().filter(here -> here.covers(clock)).isPresent()) {
+            return true;
+        }
+        if (!waiting.tryAcquire()) {
+            return false;
+        }
+        try {
+            db.readObjects(List.of(), clock);
+            return true;
+        } catch (NotDone.Refused neverArrives) {
+            return true;
+        } catch (NotDone missing) {
+            return false;
+        } finally {
+            waiting.release();
+        }
+    }
+
+    /// Empty while the node does not serve.
+    private Optional<VectorClock> present() {
+        try {
+            return Optional.of(db.readObjects(List.of(), VectorClock.EMPTY).clock());
+        } catch (NotDone notServing) {
+            return Optional.empty();
+        }
+    }
+
+    /// The cookie of one response. It is replaced until the headers leave.
+    private final class ClockCookie {
+        private final HttpServletRequest request;
+        private final HttpServletResponse response;
+        private VectorClock sent = VectorClock.EMPTY;
+
+        ClockCookie(HttpServletRequest request, HttpServletResponse response) {
+            this.request = request;
+            this.response = response;
+        }
+
+        void refresh() {
+            if (!response.isCommitted() && hasUser()) {
+                present()
+                        .filter(clock ->
+                                !clock.equals(sent)
+                                        || !response.containsHeader(HttpHeaders.SET_COOKIE))
+                        .ifPresent(this::send);
+            }
+        }
+
+        /// An anonymous read gets no cookie, so that proxies may cache its response.
+        private boolean hasUser() {
+            return !List.of("GET", "HEAD", "OPTIONS").contains(request.getMethod())
+                    || request.getCookies() != null
+                    || response.containsHeader(HttpHeaders.SET_COOKIE);
+        }
+
+        private void send(VectorClock clock) {
+            sent = clock;
+            var others = new ArrayList<>(response.getHeaders(HttpHeaders.SET_COOKIE));
+            others.removeIf(header -> header.startsWith(COOKIE + "="));
+            var cookie =
+                    ResponseCookie.from(COOKIE, cluster() + "." + ClockText.print(clock))
+                            .path(
+                                    request.getContextPath().isEmpty()
+                                            ? "/"
+                                            : request.getContextPath())
+                            .httpOnly(true)
+                            .sameSite("Lax")
+                            .secure(request.isSecure())
+                            .maxAge(LIFETIME);
+            response.setHeader(HttpHeaders.SET_COOKIE, cookie.build().toString());
+            others.forEach(header -> response.addHeader(HttpHeaders.SET_COOKIE, header));
+        }
+    }
+}

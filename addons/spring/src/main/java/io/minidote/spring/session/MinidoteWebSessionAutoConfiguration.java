@@ -1,0 +1,65 @@
+package io.minidote.spring.session;
+
+import io.minidote.api.Minidote;
+import io.minidote.spring.MinidoteAutoConfiguration;
+import io.minidote.spring.values.StoredValues;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.session.SessionIdGenerator;
+import org.springframework.session.SessionRepository;
+import org.springframework.session.UuidSessionIdGenerator;
+import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
+
+/// Keeps the sessions of a servlet application in the node, if it has Spring Session without
+/// another store.
+@AutoConfiguration(
+        after = MinidoteAutoConfiguration.class,
+        beforeName = {
+            "org.springframework.boot.autoconfigure.session.SessionAutoConfiguration",
+            "org.springframework.boot.session.autoconfigure.SessionAutoConfiguration"
+        })
+@ConditionalOnClass(SessionRepository.class)
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+@ConditionalOnMissingClass({
+    "org.springframework.session.data.redis.RedisSessionRepository",
+    "org.springframework.session.jdbc.JdbcIndexedSessionRepository",
+    "org.springframework.session.data.mongo.MongoIndexedSessionRepository",
+    "org.springframework.session.hazelcast.HazelcastIndexedSessionRepository"
+})
+@ConditionalOnSingleCandidate(Minidote.class)
+@ConditionalOnMissingBean(SessionRepository.class)
+@EnableSpringHttpSession
+public class MinidoteWebSessionAutoConfiguration {
+
+    @Bean
+    WebSessions sessionRepository(
+            Minidote minidote, ApplicationContext context, ObjectProvider<SessionIdGenerator> ids) {
+        var text =
+                context.getEnvironment()
+                        .resolvePlaceholders(
+                                "${spring.session.timeout:${server.servlet.session.timeout:30m}}");
+        var timeout = DurationStyle.detectAndParse(text, ChronoUnit.SECONDS);
+        return new WebSessions(
+                minidote,
+                StoredValues.of(context),
+                ids.getIfAvailable(UuidSessionIdGenerator::getInstance),
+                // A servlet container reads 0 as no timeout, and Spring Session as an immediate
+                // one.
+                timeout.isZero() ? Duration.ofSeconds(-1) : timeout);
+    }
+
+    @Bean
+    ClockFilter minidoteClockFilter(Minidote minidote) {
+        return new ClockFilter(minidote);
+    }
+}

@@ -1,0 +1,91 @@
+package io.minidote.spring;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.api.Minidote;
+import io.minidote.base.Bytes;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.Base64;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class PortsTest {
+
+    @Test
+    void redisClientsReachTheNodeWithItsPassword(@TempDir Path folder) {
+        Programs.plain()
+                .withPropertyValues(
+                        "minidote.data.dir=" + folder,
+                        "minidote.redis.port=0",
+                        "minidote.redis.password=secret",
+                        "minidote.strong.keys=0/lock:*")
+                .run(context -> {
+                    var ports = context.getBean(MinidotePorts.class);
+                    assertThat(ports.http()).isEmpty();
+                    assertThat(
+                                    send(
+                                            ports.redis().orElseThrow(),
+                                            "GET a\r\nAUTH secret\r\nSET a b\r\nSET lock:a c NX\r\nQUIT\r\n"))
+                            .startsWith("-NOAUTH")
+                            .endsWith("\r\n" + "+OK\r\n".repeat(4));
+                    assertThat(context.getBean(Minidote.class).string("0", "a").value())
+                            .isEqualTo(Bytes.of("b"));
+                });
+    }
+
+    @Test
+    void theHttpPortAloneHasThePasswordToo() {
+        Programs.inMemory("minidote.http.port=0", "minidote.redis.password=secret")
+                .run(context -> {
+                    var ports = context.getBean(MinidotePorts.class);
+                    assertThat(ports.redis()).isEmpty();
+                    var request =
+                            "GET /v1/status HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n%s\r\n";
+                    var login =
+                            Base64.getEncoder().encodeToString("default:secret".getBytes(UTF_8));
+                    assertThat(send(ports.http().orElseThrow(), request.formatted("")))
+                            .startsWith("HTTP/1.1 401");
+                    assertThat(
+                                    send(
+                                            ports.http().orElseThrow(),
+                                            request.formatted(
+                                                    "Authorization: Basic " + login + "\r\n")))
+                            .startsWith("HTTP/1.1 200");
+                });
+    }
+
+    @Test
+    void aPortInUseStopsTheProgram() throws IOException {
+        try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Programs.inMemory("minidote.redis.port=0", "minidote.http.port=" + taken.getLocalPort())
+                    .run(context ->
+                            assertThat(context).getFailure().hasMessageContaining("http.port"));
+        }
+    }
+
+    @Test
+    void anUnprotectedPortCanBeRefused() {
+        Programs.inMemory(
+                        "minidote.redis.port=0",
+                        "minidote.redis.host=0.0.0.0",
+                        "minidote.unprotected-ports=refuse")
+                .run(context ->
+                        assertThat(context)
+                                .getFailure()
+                                .hasMessageContaining("it has no password"));
+    }
+
+    private static String send(InetSocketAddress address, String request) throws IOException {
+        try (var socket = new Socket(address.getAddress(), address.getPort())) {
+            socket.setSoTimeout(60_000);
+            socket.getOutputStream().write(request.getBytes(UTF_8));
+            return new String(socket.getInputStream().readAllBytes(), UTF_8);
+        }
+    }
+}

@@ -1,0 +1,176 @@
+package io.minidote.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.minidote.api.Codec;
+import io.minidote.base.Bytes;
+import io.minidote.spring.values.StoredValues;
+import java.math.BigDecimal;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.test.context.FilteredClassLoader;
+import org.springframework.context.annotation.Bean;
+import org.springframework.security.authentication.BadCredentialsException;
+import org.springframework.security.authentication.LockedException;
+import org.springframework.security.authentication.UsernamePasswordAuthenticationToken;
+import org.springframework.security.core.context.SecurityContextImpl;
+import org.springframework.security.core.userdetails.User;
+import org.springframework.security.web.csrf.DefaultCsrfToken;
+
+/// A parameter names the Jackson that the program lacks.
+class StoredValuesTest {
+
+    enum Size {
+        SMALL
+    }
+
+    record Item(String name, Size size, List<Object> extras) {}
+
+    static final class Basket {
+        private final List<Item> items = new ArrayList<>();
+
+        public List<String> getNames() {
+            return items.stream().map(Item::name).toList();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tools.jackson", "com.fasterxml.jackson.databind"})
+    void valuesKeepTheirClassesAndContent(String lacking) {
+        var item = new Item("tea", Size.SMALL, List.of(1L, Size.SMALL));
+        var basket = new Basket();
+        basket.items.add(item);
+        var samples =
+                List.of(
+                        "",
+                        1,
+                        1L,
+                        1.5f,
+                        'c',
+                        true,
+                        new BigDecimal("1.50"),
+                        UUID.randomUUID(),
+                        Locale.GERMANY,
+                        Size.SMALL,
+                        item,
+                        List.of(),
+                        List.of(item),
+                        Stream.of(item).toList(),
+                        Set.of(1L),
+                        Map.of("a", item),
+                        new byte[] {1},
+                        new String[] {"a"},
+                        new Item[] {item});
+        withValues(
+                lacking,
+                values -> {
+                    samples.forEach(sample -> assertThat(copy(values, sample)).isEqualTo(sample));
+                    assertThat(((Basket) copy(values, basket)).items).containsExactly(item);
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tools.jackson", "com.fasterxml.jackson.databind"})
+    void aLoginOfSpringSecurityIsStored(String lacking) {
+        var user = User.withUsername("ada").password("").roles("BUYER").build();
+        var login =
+                new SecurityContextImpl(
+                        UsernamePasswordAuthenticationToken.authenticated(
+                                user, null, user.getAuthorities()));
+        var token = new DefaultCsrfToken("header", "parameter", "token");
+        withValues(
+                lacking,
+                values -> {
+                    assertThat(copy(values, login)).isEqualTo(login);
+                    assertThat(copy(values, token)).usingRecursiveComparison().isEqualTo(token);
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tools.jackson", "com.fasterxml.jackson.databind"})
+    void theCauseOfAFailedLoginIsStoredWithoutThePassword(String lacking) {
+        var failures =
+                List.of(
+                        new BadCredentialsException("wrong", new IllegalStateException()),
+                        new LockedException("locked"));
+        withValues(
+                lacking,
+                values -> {
+                    for (var failure : failures) {
+                        failure.setAuthenticationRequest(
+                                UsernamePasswordAuthenticationToken.unauthenticated(
+                                        "ada", "secret"));
+                        assertThat(copy(values, failure)).hasToString(failure.toString());
+                        assertThat(values.encode(failure).text()).doesNotContain("secret");
+                    }
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tools.jackson", "com.fasterxml.jackson.databind"})
+    void storedBytesCreateNoOtherClasses(String lacking, @TempDir Path folder) {
+        var file = folder.resolve("created");
+        withValues(
+                lacking,
+                values -> {
+                    var forms =
+                            List.of(
+                                    "{\"value\":[\"java.util.Formatter\",\"%s\"]}",
+                                    "{\"value\":[\"[Ljava.util.Formatter;\",[\"%s\"]]}",
+                                    "{\"value\":[\"java.util.ArrayList<java.util.Formatter>\",[\"%s\"]]}",
+                                    "no JSON: %s");
+                    forms.forEach(form ->
+                            assertThat(values.decode(Bytes.of(form.formatted(file)), "a value"))
+                                    .isEmpty());
+                    assertThat(file).doesNotExist();
+                    assertThatThrownBy(() -> values.encode(List.of(new AtomicLong(1))))
+                            .hasMessageContainingAll("AtomicLong", "minidote.trusted-packages");
+                });
+    }
+
+    @Test
+    void otherPackagesCanBeTrusted() {
+        Programs.inMemory("minidote.trusted-packages[0]=java.util.concurrent.atomic")
+                .run(context ->
+                        assertThat(copy(StoredValues.of(context), new AtomicLong(1)))
+                                .hasToString("1"));
+    }
+
+    static class OwnCodec {
+        @Bean
+        Codec<Object> minidoteValueCodec() {
+            return Codec.of(value -> Codec.TEXT.encode(value.toString()), Codec.TEXT::decode);
+        }
+    }
+
+    @Test
+    void theProgramsCodecReplacesJson() {
+        Programs.inMemory()
+                .withUserConfiguration(OwnCodec.class)
+                .run(context ->
+                        assertThat(StoredValues.of(context).encode(7)).isEqualTo(Bytes.of("7")));
+    }
+
+    private static Object copy(StoredValues values, Object value) {
+        return values.decode(values.encode(value), "a value").orElseThrow();
+    }
+
+    private static void withValues(String lacking, Consumer<StoredValues> test) {
+        Programs.inMemory()
+                .withClassLoader(new FilteredClassLoader(lacking))
+                .run(context -> test.accept(StoredValues.of(context)));
+    }
+}
