@@ -1,6 +1,7 @@
 package io.minidote.sim.checker;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.state.StrongFact;
 import io.minidote.storage.TimeTravel;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,7 +12,8 @@ import java.util.TreeSet;
 ///
 /// Looked at while no clock is hours wrong: the timestamps of new transactions, and reads of a
 /// moment after a view and of one before the run. A log that began by a wrong clock has no other
-/// time to compare with, so it may show data before the run.
+/// time to compare with, so it may show data before the run. The group of strong keys may commit a
+/// transaction long after it has made it.
 public final class WrongClocksLeaveNoTrace extends Checker {
 
     /// More than drift and small jumps explain.
@@ -37,7 +39,9 @@ public final class WrongClocksLeaveNoTrace extends Checker {
             case Event.Started start when isWrong && start.recovered().isEmpty() ->
                     begunWrong.add(start.at().name());
             case Event.Appended(var at, var tagged)
-                    when isCorrected && tagged.first().replica().equals(at) ->
+                    when isCorrected
+                            && tagged.first().replica().equals(at)
+                            && !at.name().equals(StrongFact.GROUP_NAME) ->
                     check(
                             Duration.between(now, tagged.time().instant()).abs().compareTo(MARGIN)
                                     < 0,
