@@ -482,6 +482,7 @@
                         <java>
                             <includes>
                                 <include>src/*/java/**/*.java</include>
+                                <include>examples/*/src/*/java/**/*.java</include>
                             </includes>
                             <googleJavaFormat>
                                 <version>${google.java.format.version}</version>

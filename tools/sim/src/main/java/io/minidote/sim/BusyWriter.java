@@ -5,6 +5,7 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.ClientCallback;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.sim.random.Chance;
 import io.minidote.turn.Mail;
 import io.minidote.turn.PendingCall;
 import io.minidote.turn.RequestLine;

@@ -8,6 +8,8 @@ import io.minidote.comparison.ComparisonSettings;
 import io.minidote.comparison.HashJob;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.sim.random.Chance;
+import io.minidote.sim.time.Agenda;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.minidote.sim;
 
 import io.minidote.sim.disk.SimulatedDisk;
+import io.minidote.sim.random.Chance;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -11,6 +11,8 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.Mayfly;
+import io.minidote.sim.random.Chance;
+import io.minidote.sim.time.DriftingClock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

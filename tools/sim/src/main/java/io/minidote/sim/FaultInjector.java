@@ -3,6 +3,7 @@ package io.minidote.sim;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.random.Chance;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntPredicate;

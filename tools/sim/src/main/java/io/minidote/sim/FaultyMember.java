@@ -16,6 +16,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.MemberFault;
+import io.minidote.sim.random.Chance;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import java.nio.charset.StandardCharsets;

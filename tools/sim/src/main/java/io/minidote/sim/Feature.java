@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.random.Chance;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.stream.Stream;

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.random.Chance;
 import java.util.List;
 
 /// Stops the processes of nodes for a while, as a signal, a paused machine or a garbage collection

@@ -12,6 +12,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.Journal;
+import io.minidote.sim.random.Chance;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;

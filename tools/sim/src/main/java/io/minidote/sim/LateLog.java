@@ -5,6 +5,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.replica.GroupPlan;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
+import io.minidote.sim.random.Chance;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;

@@ -3,6 +3,7 @@ package io.minidote.sim;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.random.Chance;
 
 /// A client with a watch, which moves from node to node and resumes from the clock of its last
 /// event.

@@ -25,6 +25,8 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import io.minidote.sim.disk.SimulatedDisk;
+import io.minidote.sim.random.Chance;
+import io.minidote.sim.time.Agenda;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.storage.Snapshots;

@@ -8,6 +8,7 @@ import io.minidote.replica.Response;
 import io.minidote.sim.checker.Decision;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.MortalQueue;
+import io.minidote.sim.random.Chance;
 import java.time.Duration;
 import java.util.List;
 

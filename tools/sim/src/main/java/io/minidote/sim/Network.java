@@ -9,6 +9,7 @@ import io.minidote.codec.PeerCodec;
 import io.minidote.codec.Seal;
 import io.minidote.membership.Release;
 import io.minidote.replica.Input;
+import io.minidote.sim.random.Chance;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -12,6 +12,8 @@ import io.minidote.replica.GroupPlan;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Decision;
+import io.minidote.sim.random.Chance;
+import io.minidote.sim.time.DriftingClock;
 import io.minidote.storage.Disk;
 import java.io.IOException;
 import java.time.Duration;

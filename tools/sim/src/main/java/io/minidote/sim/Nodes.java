@@ -1,6 +1,7 @@
 package io.minidote.sim;
 
 import io.minidote.clock.VectorClock;
+import io.minidote.sim.random.Chance;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.sim.random.Chance;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

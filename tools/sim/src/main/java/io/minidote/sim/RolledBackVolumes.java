@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.sim.disk.SimulatedDisk;
+import io.minidote.sim.random.Chance;
 import java.time.Duration;
 import java.util.TreeSet;
 

@@ -2,6 +2,8 @@ package io.minidote.sim;
 
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.time.Agenda;
+import io.minidote.sim.time.Trace;
 import java.util.List;
 
 /// The shared state of the parts of one run.

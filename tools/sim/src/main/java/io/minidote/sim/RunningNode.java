@@ -16,6 +16,7 @@ import io.minidote.replica.Settings;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.NothingUntold;
+import io.minidote.sim.random.Chance;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.storage.Disk;

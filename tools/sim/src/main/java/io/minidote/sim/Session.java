@@ -11,6 +11,7 @@ import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.Mark;
+import io.minidote.sim.random.Chance;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
+import io.minidote.sim.random.Chance;
 import io.minidote.state.MemoryLimit;
 import java.util.EnumSet;
 import java.util.List;

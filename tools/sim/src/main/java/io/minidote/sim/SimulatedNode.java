@@ -15,6 +15,8 @@ import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.Mark;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.disk.SimulatedDisk;
+import io.minidote.sim.random.Chance;
+import io.minidote.sim.time.DriftingClock;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;

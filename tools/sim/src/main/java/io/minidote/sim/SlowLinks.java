@@ -3,6 +3,7 @@ package io.minidote.sim;
 import io.minidote.broadcast.Envelope;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.random.Chance;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -8,6 +8,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Decision;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.random.Chance;
 import io.minidote.state.StrongKeys;
 import io.minidote.state.StrongRule;
 import java.time.Duration;

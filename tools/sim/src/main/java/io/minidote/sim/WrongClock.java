@@ -1,6 +1,7 @@
 package io.minidote.sim;
 
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.random.Chance;
 import java.time.Duration;
 import java.util.List;
 

@@ -3,6 +3,7 @@ package io.minidote.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.sim.checker.Checkers;
+import io.minidote.sim.random.Chance;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

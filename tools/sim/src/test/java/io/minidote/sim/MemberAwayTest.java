@@ -17,6 +17,8 @@ import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
+import io.minidote.sim.random.Chance;
+import io.minidote.sim.time.DriftingClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
-package io.minidote.sim;
+package io.minidote.sim.time;
 
 import java.util.PriorityQueue;
 
 /// Virtual time, and the events planned in it. Time advances from one event to the next.
-final class Agenda {
+public final class Agenda {
 
     private record Entry(long micros, long number, Runnable what) implements Comparable<Entry> {
         @Override
@@ -18,16 +18,16 @@ final class Agenda {
     private long added;
 
     /// Virtual microseconds since the run began.
-    long micros() {
+    public long micros() {
         return micros;
     }
 
-    void in(long delayMicros, Runnable what) {
+    public void in(long delayMicros, Runnable what) {
         entries.add(new Entry(micros + delayMicros, added++, what));
     }
 
     /// Runs the next event, if there is one.
-    boolean next() {
+    public boolean next() {
         var entry = entries.poll();
         if (entry == null) {
             return false;

@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.time;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 /// A record of a run: the last steps of each node for people, and a hash of all steps, which shows
 /// whether two runs were equal.
-final class Trace {
+public final class Trace {
 
     private static final int KEPT = 40;
 
@@ -28,12 +28,12 @@ final class Trace {
     private final Map<String, Deque<Step>> steps = new TreeMap<>();
     private long hash = 1;
 
-    Trace(Agenda agenda) {
+    public Trace(Agenda agenda) {
         this.agenda = agenda;
     }
 
     /// @param fingerprint the same for the same value in another run
-    void step(String node, String what, Object value, long fingerprint) {
+    public void step(String node, String what, Object value, long fingerprint) {
         var latest = steps.computeIfAbsent(node, _ -> new ArrayDeque<>());
         if (latest.size() == KEPT) {
             latest.remove();
@@ -50,11 +50,11 @@ final class Trace {
         hash ^= hash >>> 29;
     }
 
-    long hash() {
+    public long hash() {
         return hash;
     }
 
-    String lastSteps() {
+    public String lastSteps() {
         var text = new StringBuilder();
         steps.forEach((node, latest) -> {
             text.append("the last steps of ").append(node).append(":\n");

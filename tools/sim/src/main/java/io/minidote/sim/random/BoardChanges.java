@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.random;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.JsonDocument;
@@ -14,7 +14,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Changes of the [Board]. Each is chosen when it runs, so that it fits the document there.
-final class BoardChanges {
+public final class BoardChanges {
 
     private static final List<Bytes> NAMES = List.of(Bytes.of("a"), Bytes.of("b"), Bytes.of("n"));
     private static final JsonPlace LIST = JsonPlace.ROOT.member(Bytes.of("b"));
@@ -26,12 +26,12 @@ final class BoardChanges {
     private int words;
     private int bits;
 
-    BoardChanges(Chance chance) {
+    public BoardChanges(Chance chance) {
         this.chance = chance;
     }
 
     /// Mostly changes the board before another intent.
-    Intent before(Intent last) {
+    public Intent before(Intent last) {
         return writing -> {
             var isRow = chance.percent(20);
             var count = writing.level() < JsonDocument.LEVEL ? 0 : isRow ? ROW : chance.below(6);

@@ -1,14 +1,14 @@
-package io.minidote.sim;
+package io.minidote.sim.random;
 
 import java.util.List;
 import java.util.SplittableRandom;
 
 /// The only source of randomness in a run, from one seed.
-final class Chance {
+public final class Chance {
 
     private final SplittableRandom random;
 
-    Chance(long seed) {
+    public Chance(long seed) {
         this(new SplittableRandom(seed));
     }
 
@@ -17,30 +17,30 @@ final class Chance {
     }
 
     /// Another source. Numbers drawn from it don't affect this one.
-    Chance split() {
+    public Chance split() {
         return new Chance(random.split());
     }
 
-    long seed() {
+    public long seed() {
         return random.nextLong();
     }
 
     /// A number from 0 to `bound`, exclusive.
-    int below(int bound) {
+    public int below(int bound) {
         return random.nextInt(bound);
     }
 
     /// A number from `least` to `most`, inclusive.
-    long between(long least, long most) {
+    public long between(long least, long most) {
         return random.nextLong(least, most + 1);
     }
 
     /// True with this probability, in percent.
-    boolean percent(double percent) {
+    public boolean percent(double percent) {
         return random.nextDouble() * 100 < percent;
     }
 
-    <T> T pick(List<T> list) {
+    public <T> T pick(List<T> list) {
         return list.get(below(list.size()));
     }
 }

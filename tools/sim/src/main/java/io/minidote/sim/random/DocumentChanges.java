@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.random;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.JsonDocument;
@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Changes of JSON documents. Each is chosen when it runs, so that it fits the document there.
-final class DocumentChanges {
+public final class DocumentChanges {
 
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final List<String> SCALARS = List.of("1", "7", "0.1", "\"s\"", "true", "null");
@@ -28,7 +28,7 @@ final class DocumentChanges {
     }
 
     /// The same seed gives the same change of the same document.
-    static Intent intent(Key<JsonDocument, JsonOperation, JsonEffect> key, long seed) {
+    public static Intent intent(Key<JsonDocument, JsonOperation, JsonEffect> key, long seed) {
         return writing -> {
             var operation = new DocumentChanges(new Chance(seed)).any(writing.read(key).root());
             return Change.all(List.of(new Change<>(key, operation))).on(writing);

@@ -1,12 +1,12 @@
-package io.minidote.sim;
+package io.minidote.sim.time;
 
 import java.time.Duration;
 import java.time.Instant;
 
 /// The clock of a node. It runs a little fast or slow, and its time of day jumps.
-final class DriftingClock {
+public final class DriftingClock {
 
-    static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
+    public static final Instant BEGINNING = Instant.parse("2026-01-01T00:00:00Z");
 
     private final Agenda agenda;
 
@@ -18,32 +18,32 @@ final class DriftingClock {
     /// The sum of the jumps of its time of day.
     private Duration jumped = Duration.ZERO;
 
-    DriftingClock(Agenda agenda, long partsPerMillion, Duration offset) {
+    public DriftingClock(Agenda agenda, long partsPerMillion, Duration offset) {
         this.agenda = agenda;
         this.partsPerMillion = partsPerMillion;
         this.offset = offset;
     }
 
     /// The time for waiting and deadlines, which does not jump.
-    Instant now() {
+    public Instant now() {
         var micros = agenda.micros() + agenda.micros() * partsPerMillion / 1_000_000;
         return BEGINNING.plus(offset).plusNanos(micros * 1_000);
     }
 
-    Instant timeOfDay() {
+    public Instant timeOfDay() {
         return now().plus(jumped);
     }
 
-    void jump(Duration by) {
+    public void jump(Duration by) {
         jumped = jumped.plus(by);
     }
 
-    boolean hasJumped() {
+    public boolean hasJumped() {
         return !jumped.isZero();
     }
 
     /// Takes back all jumps.
-    void correct() {
+    public void correct() {
         jumped = Duration.ZERO;
     }
 }
