@@ -36,9 +36,10 @@ class BrokenFailoverTest {
                         .orElseThrow());
     }
 
-    private static void isNoticed(UnaryOperator<Input> fault) {
+    private static void isNoticed(int first, UnaryOperator<Input> fault) {
         checker("P15 failover")
                 .in(BrokenFailoverTest::withMovingClients)
+                .from(first)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -51,13 +52,13 @@ class BrokenFailoverTest {
 
     @Test
     void aNodeStopsWithoutHandingOver() {
-        isNoticed(input ->
+        isNoticed(3, input ->
                 input instanceof Input.Drain drain ? new Input.Inspect(drain.id()) : input);
     }
 
     @Test
     void aNodeServesWithoutCatchingUp() {
-        isNoticed(input ->
+        isNoticed(1, input ->
                 input instanceof Input.CatchUp(var settings)
                         ? new Input.CatchUp(
                                 new FailoverSettings(Duration.ZERO, settings.barrier(), false))
@@ -66,7 +67,7 @@ class BrokenFailoverTest {
 
     @Test
     void aBarrierAsksNoMember() {
-        isNoticed(input ->
+        isNoticed(11, input ->
                 input instanceof Input.Barrier(var id)
                         ? new Input.Await(id, VectorClock.EMPTY, Instant.MAX)
                         : input);
