@@ -52,25 +52,59 @@ class BrokenFailoverTest {
 
     @Test
     void aNodeStopsWithoutHandingOver() {
-        isNoticed(3, input ->
-                input instanceof Input.Drain drain ? new Input.Inspect(drain.id()) : input);
+        isNoticed(
+                3,
+                input ->
+                        input instanceof Input.Drain drain ? new Input.Inspect(drain.id()) : input);
     }
 
     @Test
     void aNodeServesWithoutCatchingUp() {
-        isNoticed(1, input ->
-                input instanceof Input.CatchUp(var settings)
-                        ? new Input.CatchUp(
-                                new FailoverSettings(Duration.ZERO, settings.barrier(), false))
-                        : input);
+        isNoticed(
+                1,
+                input ->
+                        input instanceof Input.CatchUp(var settings)
+                                ? new Input.CatchUp(
+                                        new FailoverSettings(
+                                                Duration.ZERO, settings.barrier(), false))
+                                : input);
     }
 
     @Test
     void aBarrierAsksNoMember() {
-        isNoticed(11, input ->
-                input instanceof Input.Barrier(var id)
-                        ? new Input.Await(id, VectorClock.EMPTY, Instant.MAX)
-                        : input);
+        isNoticed(
+                11,
+                input ->
+                        input instanceof Input.Barrier(var id)
+                                ? new Input.Await(id, VectorClock.EMPTY, Instant.MAX)
+                                : input);
+    }
+
+    private static SimulationOptions withMergesInPlace(long index) {
+        return SimulationOptions.of(
+                LongStream.iterate(SimulationOptions.DRAWN_FROM, seed -> seed + 1)
+                        .filter(Feature.FAILOVER::isDrawnBy)
+                        .filter(Feature.MERGES_IN_PLACE::isDrawnBy)
+                        .skip(index)
+                        .findFirst()
+                        .orElseThrow());
+    }
+
+    @Test
+    void aMergeInPlaceCutsItsDrainShort() {
+        checker("P15 failover")
+                .in(BrokenFailoverTest::withMergesInPlace)
+                .from(52)
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    @Override
+                                    Input input(Input input) {
+                                        return input instanceof Input.ClientsHeld
+                                                ? new Input.ClientsHeld(Instant.MIN)
+                                                : input;
+                                    }
+                                }));
     }
 
     private static SimulationOptions withRestarts(long index) {
