@@ -85,7 +85,9 @@ class DiskFaultTest {
                 for (var i = 0; i < 16; i++) {
                     added(node, i + PADDING);
                 }
-                assertThat(storage.log().list()).hasSize(2).doesNotContain("spare");
+                assertThat(storage.log().list())
+                        .containsExactly(
+                                "segment-0000000001.log", "segment-0000000002.log", "times");
             } finally {
                 storage.mayCreate.complete(null);
             }
