@@ -77,7 +77,8 @@ final class LeaveHandler {
     }
 
     private boolean isLast() {
-        return context.membership().remaining().equals(Set.of(context.self));
+        var remaining = context.membership().remaining();
+        return remaining.size() == 1 && remaining.contains(context.self);
     }
 
     private String lastMember() {
