@@ -7,13 +7,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.api.Minidote;
 import io.minidote.spring.Programs.Sites;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.cache.Cache;
@@ -144,6 +148,7 @@ class CacheTest {
     }
 
     @Test
+    @SuppressWarnings("JavaUtilDate") // programs use it as a key
     void differentKeysHaveDifferentEntries() {
         record Pair(String a, String b) {}
         caching(Programs.inMemory())
@@ -156,6 +161,8 @@ class CacheTest {
                                     "",
                                     "\ud800",
                                     "?",
+                                    new Date(1),
+                                    new Date(2),
                                     SimpleKey.EMPTY,
                                     new SimpleKey("a, b", "c"),
                                     new SimpleKey("a", "b, c"),
@@ -175,6 +182,17 @@ class CacheTest {
                             .hasMessageContaining("toString");
                     cache.put("none", null);
                     assertThat(requireNonNull(cache.get("none")).get()).isNull();
+                });
+    }
+
+    @Test
+    void aLoadMayChangeItsKey() {
+        caching(Programs.inMemory())
+                .run(context -> {
+                    var names = new ArrayList<>(List.of("tea", "milk"));
+                    products(context).get(names, names::removeLast);
+                    assertThat(products(context).get(List.of("tea"))).isNull();
+                    assertThat(products(context).get(List.of("tea", "milk"))).isNotNull();
                 });
     }
 
@@ -230,6 +248,34 @@ class CacheTest {
         caching(Programs.inMemory())
                 .withBean(ConcurrentMapCacheManager.class)
                 .run(context -> assertThat(context).hasSingleBean(CacheManager.class));
+    }
+
+    @Test
+    void thePropertiesOfAnotherStoreChooseIt() {
+        for (var property :
+                List.of(
+                        "spring.cache.caffeine.spec=expireAfterWrite=10s",
+                        "spring.cache.redis.timeToLive=10s",
+                        "spring.cache.jcache.config=classpath:ehcache.xml")) {
+            // Without Boot's configuration of that store, the program has no caches at all.
+            caching(Programs.inMemory(property))
+                    .run(context ->
+                            assertThat(context).getFailure().hasMessageContaining("CacheManager"));
+        }
+        caching(Programs.inMemory("spring.cache.cache-names=products"))
+                .run(context ->
+                        assertThat(products(context).getNativeCache())
+                                .isInstanceOf(Minidote.class));
+    }
+
+    @Test
+    void aShardRefusesCachesAtTheStart(@TempDir Path folder) {
+        caching(Programs.plain())
+                .withPropertyValues(Programs.shard(folder))
+                .run(context ->
+                        assertThat(context)
+                                .getFailure()
+                                .hasMessageContainingAll("without shards", "spring.cache.type"));
     }
 
     @Test

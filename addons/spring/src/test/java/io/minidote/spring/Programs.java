@@ -4,6 +4,7 @@ import io.minidote.api.Minidote;
 import io.minidote.api.Session;
 import io.minidote.node.Administration;
 import io.minidote.node.Configuration;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,15 @@ final class Programs {
 
     static ApplicationContextRunner inMemory(String... properties) {
         return plain().withPropertyValues("minidote.in-memory=true").withPropertyValues(properties);
+    }
+
+    /// The properties of a node in the only shard.
+    static String[] shard(Path folder) {
+        return new String[] {
+            "minidote.data.dir=" + folder,
+            "minidote.shard.name=s1",
+            "minidote.shard.map=s1@127.0.0.1:1"
+        };
     }
 
     static ApplicationContextRunner withVariables(Map<String, Object> variables) {

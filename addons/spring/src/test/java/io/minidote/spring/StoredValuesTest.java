@@ -8,12 +8,19 @@ import io.minidote.base.Bytes;
 import io.minidote.spring.values.StoredValues;
 import java.math.BigDecimal;
 import java.nio.file.Path;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -79,6 +86,64 @@ class StoredValuesTest {
                 values -> {
                     samples.forEach(sample -> assertThat(copy(values, sample)).isEqualTo(sample));
                     assertThat(((Basket) copy(values, basket)).items).containsExactly(item);
+                });
+    }
+
+    record Stock(Map<Long, Item> byId, List<Map<Size, Long>> counts, Map<Object, Object> others) {}
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tools.jackson", "com.fasterxml.jackson.databind"})
+    void keysOfMapsKeepTheirClasses(String lacking) {
+        var item = new Item("tea", Size.SMALL, List.of());
+        var samples =
+                List.of(
+                        new HashMap<>(Map.of(1L, item)),
+                        new TreeMap<>(Map.of(2, "two", 10, "ten")),
+                        Map.of(1, "a", 1L, "b", "1", "c"),
+                        Map.of(Size.SMALL, 1, UUID.randomUUID(), 2, item, 3),
+                        Map.of("{\"value\":1}", 1, "{", 2, "", 3),
+                        new EnumMap<>(Map.of(Size.SMALL, Map.of(Size.SMALL, 1))),
+                        List.of(Map.of("a", Map.of(1L, item))),
+                        new Stock(
+                                Map.of(1L, item), List.of(Map.of(Size.SMALL, 2L)), Map.of(3L, 4L)));
+        withValues(
+                lacking,
+                values ->
+                        samples.forEach(
+                                sample -> assertThat(copy(values, sample)).isEqualTo(sample)));
+    }
+
+    /// The modules of Spring Security would write them as numbers. Jackson 2 has no module for
+    /// times here.
+    @Test
+    void timesKeepTheirZones() {
+        var times =
+                List.of(
+                        ZonedDateTime.parse("2026-03-01T12:00+01:00[Europe/Oslo]"),
+                        OffsetDateTime.parse("2026-03-01T12:00+05:30"));
+        withValues(
+                "com.fasterxml.jackson.databind",
+                values -> assertThat(copy(values, times)).isEqualTo(times));
+    }
+
+    /// Jackson checks the arguments of a generic class only in its later releases, and enums never.
+    @ParameterizedTest
+    @ValueSource(strings = {"tools.jackson", "com.fasterxml.jackson.databind"})
+    void argumentsOfGenericClassesNeedTrustToo(String lacking) {
+        var samples =
+                List.of(
+                        EnumSet.of(Size.SMALL),
+                        List.of("a<b>", "java.util.List<java.io.File>"),
+                        Map.of("type", "java.util.List<java.io.File>"));
+        withValues(
+                lacking,
+                values -> {
+                    samples.forEach(sample -> assertThat(copy(values, sample)).isEqualTo(sample));
+                    assertThatThrownBy(() -> values.encode(EnumSet.of(TimeUnit.DAYS)))
+                            .hasMessageContaining("java.util.concurrent.TimeUnit is not trusted");
+                    var escaped =
+                            "{\"value\":[\"java.util.EnumSet\\u003c java.util.concurrent.TimeUnit >\",[]]}";
+                    assertThat(values.decode(Bytes.of(escaped), "a value")).isEmpty();
                 });
     }
 

@@ -14,6 +14,7 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.mock.web.MockFilterChain;
@@ -192,6 +194,13 @@ class WebSessionTest {
                 assertThat(send(context, (_, _) -> {}).getCookies()).isEmpty();
             });
         });
+    }
+
+    @Test
+    void aShardRefusesSessionsAtTheStart(@TempDir Path folder) {
+        program.withPropertyValues(Programs.shard(folder))
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContaining("without shards"));
     }
 
     private interface Handler {

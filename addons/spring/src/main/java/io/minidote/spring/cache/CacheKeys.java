@@ -1,8 +1,10 @@
 package io.minidote.spring.cache;
 
 import io.minidote.base.Bytes;
+import java.sql.Timestamp;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Date;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +44,8 @@ final class CacheKeys {
                     compound("entry", Stream.of(text(entry.getKey()), text(entry.getValue())));
             case Optional<?> optional ->
                     compound("optional", optional.stream().map(CacheKeys::text));
+            case Date time -> // its text lacks the milliseconds, and depends on the local zone
+                    compound(time.getClass().getName(), Stream.of(exactText(time)));
             case Enum<?> constant ->
                     compound(constant.getDeclaringClass().getName(), Stream.of(constant.name()));
             case Record record ->
@@ -59,6 +63,13 @@ final class CacheKeys {
 
     private static @Nullable Object field(Object owner, String name) {
         return new DirectFieldAccessor(owner).getPropertyValue(name);
+    }
+
+    @SuppressWarnings("JavaUtilDate") // programs use it as a key
+    private static String exactText(Date time) {
+        return time instanceof Timestamp finer
+                ? finer.toInstant().toString()
+                : Long.toString(time.getTime());
     }
 
     private static String ownText(Object key) {

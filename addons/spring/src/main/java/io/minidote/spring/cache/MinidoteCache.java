@@ -97,17 +97,16 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        db.update(entry(key, value, clears(db)));
+        db.update(entry(CacheKeys.of(key), value, clears(db)));
     }
 
-    private List<Change<?, ?, ?>> entry(Object key, @Nullable Object value, long clears) {
+    private List<Change<?, ?, ?>> entry(Bytes place, @Nullable Object value, long clears) {
         var content = value == null ? Bytes.EMPTY : values.encode(value);
         var stored =
                 ByteBuffer.allocate(HEADER + content.length())
                         .putLong(clears)
                         .put((byte) (value == null ? 0 : 1))
                         .put(content.asBuffer());
-        var place = CacheKeys.of(key);
         return List.of(
                 new Change<>(
                         new Key<>(bucket, place, StringValue.TYPE),
@@ -159,9 +158,10 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
         }
         try (transaction) {
             var clears = clears(transaction);
+            var place = CacheKeys.of(key); // the loader may change its arguments
             var value = call(key, loader);
             try {
-                transaction.update(entry(key, value, clears));
+                transaction.update(entry(place, value, clears));
                 transaction.commit();
             } catch (NotDone failed) {
                 LOG.warn(

@@ -5,6 +5,7 @@ import io.minidote.spring.MinidoteAutoConfiguration;
 import io.minidote.spring.values.StoredValues;
 import java.time.Duration;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -30,11 +31,15 @@ import org.springframework.core.type.AnnotatedTypeMetadata;
 @ConditionalOnBean(CacheAspectSupport.class)
 @ConditionalOnSingleCandidate(Minidote.class)
 @ConditionalOnMissingBean(value = CacheManager.class, name = "cacheResolver")
-@Conditional(MinidoteCacheAutoConfiguration.NoCacheType.class)
+@Conditional(MinidoteCacheAutoConfiguration.NoOtherStore.class)
 public class MinidoteCacheAutoConfiguration {
 
     @Bean
     CacheManager cacheManager(Minidote minidote, ApplicationContext context) {
+        if (minidote.node().configuration().shards().isPresent()) {
+            throw new IllegalStateException(
+                    "Minidote's caches need a database without shards; choose another store by spring.cache.type");
+        }
         var properties = Binder.get(context.getEnvironment());
         var usual =
                 properties
@@ -54,10 +59,17 @@ public class MinidoteCacheAutoConfiguration {
                 minidote, StoredValues.of(context), name -> byCache.getOrDefault(name, usual));
     }
 
-    static final class NoCacheType implements Condition {
+    /// Boot's properties choose a store by its type, or configure one.
+    static final class NoOtherStore implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {
-            return !context.getEnvironment().containsProperty("spring.cache.type");
+            var environment = context.getEnvironment();
+            var properties = Binder.get(environment);
+            var any = Bindable.mapOf(String.class, String.class);
+            return !environment.containsProperty("spring.cache.type")
+                    && Stream.of("caffeine", "couchbase", "infinispan", "jcache", "redis")
+                            .noneMatch(store ->
+                                    properties.bind("spring.cache." + store, any).isBound());
         }
     }
 }

@@ -44,6 +44,10 @@ public class MinidoteWebSessionAutoConfiguration {
     @Bean
     WebSessions sessionRepository(
             Minidote minidote, ApplicationContext context, ObjectProvider<SessionIdGenerator> ids) {
+        if (minidote.node().configuration().shards().isPresent()) {
+            throw new IllegalStateException(
+                    "Minidote's web sessions need a database without shards; add another store of Spring Session, or remove that dependency");
+        }
         var text =
                 context.getEnvironment()
                         .resolvePlaceholders(

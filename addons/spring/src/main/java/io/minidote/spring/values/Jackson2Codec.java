@@ -3,30 +3,49 @@ package io.minidote.spring.values;
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.KeyDeserializer;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import io.minidote.api.Codec;
-import io.minidote.spring.values.StoredValues.Holder;
+import java.io.IOException;
+import java.util.EnumMap;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.springframework.security.jackson2.SecurityJackson2Modules;
 import org.springframework.util.ClassUtils;
 
 /// The JSON of [Jackson3Codec] by the Jackson of Boot 3.
-final class Jackson2Codec {
+final class Jackson2Codec extends TypedJson {
 
-    private Jackson2Codec() {}
+    private final JsonMapper mapper;
+
+    static Codec<Object> of(Pattern trusted) {
+        return new Jackson2Codec(trusted);
+    }
 
     @SuppressWarnings("removal") // Spring Security 6 has only these modules
-    static Codec<Object> of(Pattern trusted) {
-        var mapper =
+    private Jackson2Codec(Pattern trusted) {
+        super(trusted);
+        mapper =
                 JsonMapper.builder()
                         .findAndAddModules()
+                        .addModule(keys())
                         .addMixIn(Throwable.class, ThrowableForm.class)
                         .visibility(PropertyAccessor.FIELD, Visibility.ANY)
                         .disable(MapperFeature.USE_GETTERS_AS_SETTERS)
@@ -47,9 +66,68 @@ final class Jackson2Codec {
                 "org.springframework.security.jackson2.SecurityJackson2Modules", classes)) {
             mapper.registerModules(SecurityJackson2Modules.getModules(classes));
         }
-        return Codec.of(
-                value -> mapper.writeValueAsBytes(new Holder(value)),
-                bytes -> mapper.readValue(bytes, Holder.class).value());
+    }
+
+    @Override
+    public byte[] encode(Object value) throws IOException {
+        return mapper.writeValueAsBytes(new Holder(value));
+    }
+
+    @Override
+    Holder read(byte[] json) throws IOException {
+        return mapper.readValue(json, Holder.class);
+    }
+
+    @Override
+    void forEachTypeId(byte[] json, Consumer<String> action) throws IOException {
+        try (var parser = mapper.createParser(json)) {
+            var isTypeId = false;
+            for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (isTypeId && token == JsonToken.VALUE_STRING) {
+                    action.accept(parser.getText());
+                }
+                isTypeId =
+                        token == JsonToken.START_ARRAY
+                                || token == JsonToken.FIELD_NAME
+                                        && parser.currentName().startsWith("@");
+            }
+        }
+    }
+
+    private SimpleModule keys() {
+        return new SimpleModule("minidote-keys")
+                .addKeyDeserializer(Object.class, new KeyReader())
+                .setSerializerModifier(
+                        new BeanSerializerModifier() {
+                            @Override
+                            public JsonSerializer<?> modifyKeySerializer(
+                                    SerializationConfig config,
+                                    JavaType type,
+                                    BeanDescription description,
+                                    JsonSerializer<?> usual) {
+                                return type.isJavaLangObject() ? new KeyWriter() : usual;
+                            }
+                        });
+    }
+
+    private final class KeyWriter extends JsonSerializer<Object> {
+        @Override
+        public void serialize(Object key, JsonGenerator out, SerializerProvider context)
+                throws IOException {
+            if (out.currentValue() instanceof EnumMap) { // its name has the class of the keys
+                context.findKeySerializer(key.getClass(), null).serialize(key, out, context);
+            } else {
+                out.writeFieldName(nameOf(key));
+            }
+        }
+    }
+
+    private final class KeyReader extends KeyDeserializer {
+        @Override
+        public Object deserializeKey(String name, DeserializationContext context)
+                throws IOException {
+            return keyOf(name);
+        }
     }
 
     /// Matches the classes that the modules of Spring Security have prepared for JSON.

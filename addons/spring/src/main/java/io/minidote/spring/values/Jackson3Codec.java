@@ -1,30 +1,54 @@
 package io.minidote.spring.values;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.minidote.api.Codec;
-import io.minidote.spring.values.StoredValues.Holder;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.springframework.security.jackson.SecurityJacksonModules;
 import org.springframework.util.ClassUtils;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DefaultTyping;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.KeyDeserializer;
 import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.SerializationConfig;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
+import tools.jackson.databind.module.SimpleModule;
+import tools.jackson.databind.ser.ValueSerializerModifier;
 
 /// JSON by the Jackson of Boot 4. The mapper is not the program's: that one may hide fields from
 /// web clients.
-final class Jackson3Codec {
+final class Jackson3Codec extends TypedJson {
 
-    private Jackson3Codec() {}
+    private final JsonMapper mapper;
 
     static Codec<Object> of(Pattern trusted) {
+        return new Jackson3Codec(trusted);
+    }
+
+    private Jackson3Codec(Pattern trusted) {
+        super(trusted);
         var types = BasicPolymorphicTypeValidator.builder().allowIfSubType(trusted);
         var builder =
                 JsonMapper.builder()
                         .findAndAddModules()
+                        .addModule(keys())
                         .addMixIn(Throwable.class, ThrowableForm.class)
                         .changeDefaultVisibility(rules -> rules.withFieldVisibility(Visibility.ANY))
                         .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
@@ -33,14 +57,84 @@ final class Jackson3Codec {
                         .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
                         .activateDefaultTyping(
                                 types.build(), DefaultTyping.NON_FINAL, JsonTypeInfo.As.PROPERTY);
+        // The modules of Spring Security choose numbers for times, which have no zone.
+        var asText = JsonFormat.Value.forShape(JsonFormat.Shape.STRING);
+        for (var type : List.of(ZonedDateTime.class, OffsetDateTime.class)) {
+            builder.withConfigOverride(type, rules -> rules.setFormat(asText));
+        }
         var classes = Jackson3Codec.class.getClassLoader();
         if (ClassUtils.isPresent(
                 "org.springframework.security.jackson.SecurityJacksonModules", classes)) {
             builder.addModules(SecurityJacksonModules.getModules(classes, types));
         }
-        var mapper = builder.build();
-        return Codec.of(
-                value -> mapper.writeValueAsBytes(new Holder(value)),
-                bytes -> mapper.readValue(bytes, Holder.class).value());
+        mapper = builder.build();
+    }
+
+    @Override
+    public byte[] encode(Object value) {
+        return mapper.writeValueAsBytes(new Holder(value));
+    }
+
+    @Override
+    Holder read(byte[] json) {
+        return mapper.readValue(json, Holder.class);
+    }
+
+    @Override
+    void forEachTypeId(byte[] json, Consumer<String> action) {
+        try (var parser = mapper.createParser(json)) {
+            var isTypeId = false;
+            for (var token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (isTypeId && token == JsonToken.VALUE_STRING) {
+                    action.accept(parser.getString());
+                }
+                isTypeId =
+                        token == JsonToken.START_ARRAY
+                                || token == JsonToken.PROPERTY_NAME
+                                        && parser.currentName().startsWith("@");
+            }
+        }
+    }
+
+    private SimpleModule keys() {
+        return new SimpleModule("minidote-keys")
+                .addKeyDeserializer(Object.class, new KeyReader())
+                .setSerializerModifier(
+                        new ValueSerializerModifier() {
+                            @Override
+                            public ValueSerializer<?> modifyKeySerializer(
+                                    SerializationConfig config,
+                                    JavaType type,
+                                    BeanDescription.Supplier description,
+                                    ValueSerializer<?> usual) {
+                                return type.isJavaLangObject() ? new KeyWriter() : usual;
+                            }
+                        });
+    }
+
+    private final class KeyWriter extends ValueSerializer<Object> {
+        @Override
+        public void serialize(Object key, JsonGenerator out, SerializationContext context) {
+            if (out.currentValue() instanceof EnumMap) { // its name has the class of the keys
+                context.findKeySerializer(key.getClass(), null).serialize(key, out, context);
+                return;
+            }
+            try {
+                out.writeName(nameOf(key));
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+    }
+
+    private final class KeyReader extends KeyDeserializer {
+        @Override
+        public Object deserializeKey(String name, DeserializationContext context) {
+            try {
+                return keyOf(name);
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
     }
 }

@@ -36,9 +36,6 @@ public final class StoredValues {
                     + "|org\\.springframework\\.(util\\.LinkedMultiValueMap|web\\.servlet\\.FlashMap)"
                     + "|org\\.springframework\\.security\\.[\\w.]+Exception";
 
-    /// Gives a value the declared type `Object`, so that Jackson writes the name of its class.
-    record Holder(Object value) {}
-
     private final Codec<Object> codec;
 
     private StoredValues(Codec<Object> codec) {

@@ -1,0 +1,69 @@
+package io.minidote.spring.values;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.minidote.api.Codec;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/// JSON with the names of the classes: the rules that both generations of Jackson share.
+abstract class TypedJson implements Codec<Object> {
+
+    /// Gives a value the declared type `Object`, so that Jackson writes the name of its class.
+    record Holder(Object value) {}
+
+    private static final Pattern BETWEEN_CLASSES = Pattern.compile("[<>,]");
+
+    private final Pattern trusted;
+
+    TypedJson(Pattern trusted) {
+        this.trusted = trusted;
+    }
+
+    abstract Holder read(byte[] json) throws IOException;
+
+    /// Visits each string that begins an array, or whose property begins with `@`.
+    abstract void forEachTypeId(byte[] json, Consumer<String> action) throws IOException;
+
+    @Override
+    public final Object decode(byte[] bytes) throws IOException {
+        for (var each : bytes) {
+            if (each == '<' || each == '\\') {
+                forEachTypeId(bytes, this::demandTrustedArguments);
+                break;
+            }
+        }
+        return read(bytes).value();
+    }
+
+    /// Earlier releases of Jackson check only `HashMap` in the name `HashMap<Key, Value>`, and then
+    /// create keys of any class.
+    private void demandTrustedArguments(String typeId) {
+        var arguments = typeId.indexOf('<');
+        if (arguments < 0 || !isTrusted(typeId.substring(0, arguments))) {
+            return;
+        }
+        BETWEEN_CLASSES
+                .splitAsStream(typeId)
+                .filter(name -> !name.isBlank() && !isTrusted(name))
+                .forEach(name -> {
+                    throw new IllegalArgumentException(name + " is not trusted");
+                });
+    }
+
+    private boolean isTrusted(String name) {
+        return trusted.matcher(name.trim()).matches();
+    }
+
+    /// The name for a key of a map without a declared class. Jackson would read each one as a text.
+    final String nameOf(Object key) throws IOException {
+        return key instanceof String text && !text.startsWith("{")
+                ? text
+                : new String(encode(key), UTF_8);
+    }
+
+    final Object keyOf(String name) throws IOException {
+        return name.startsWith("{") ? decode(name.getBytes(UTF_8)) : name;
+    }
+}
