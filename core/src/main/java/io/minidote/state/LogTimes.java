@@ -13,8 +13,8 @@ import java.util.TreeMap;
 ///
 /// The replica's own clock may have been wrong, too. Starts and jumps divide its readings into
 /// _periods_, and the newest one counts as right. A right period continues the earlier one that
-/// ends nearest to its beginning. The periods between the two were wrong, and so was one that began
-/// later: they are moved so that they end at that beginning.
+/// ends nearest to its beginning, or one whose jump it takes back. The periods between the two were
+/// wrong, and so was one that began later: they are moved so that they end at that beginning.
 public final class LogTimes {
 
     /// For a log without marks.
@@ -22,6 +22,9 @@ public final class LogTimes {
 
     /// Number of earlier periods among which a period looks for the one that it continues.
     public static final int CANDIDATES = 16;
+
+    /// Two jumps that differ by at most this cancel each other.
+    private static final long SAME_MILLIS = 1_000;
 
     private static final long ENDLESS = Long.MAX_VALUE / 2;
 
@@ -112,8 +115,17 @@ public final class LogTimes {
     private static int continued(List<Period> periods, int right, long begin) {
         var nearest = right - 1;
         var least = Long.MAX_VALUE;
+        // A restart adds its downtime. Only a step back can't be a downtime itself.
+        var tolerance = Math.max(SAME_MILLIS, (periods.get(right - 1).end - begin) / 10);
+        var between = 0L;
         for (var i = right - 1; i >= Math.max(0, right - CANDIDATES); i--) {
-            var distance = Math.abs(periods.get(i).end - begin);
+            var period = periods.get(i);
+            var distance = Math.abs(period.end - begin);
+            var unexplained = Math.abs(period.end + between - begin);
+            if (unexplained <= tolerance) {
+                distance = Math.min(distance, unexplained);
+            }
+            between += period.end - period.begin;
             if (distance < least) {
                 nearest = i;
                 least = distance;

@@ -7,10 +7,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each period of these tests has one frame. Times are seconds.
 class LogTimesTest {
 
+    private static final long HOUR = 3_600;
     private static final long DAY = 86_400;
     private static final long NOON = 20_000 * DAY;
 
@@ -65,6 +68,40 @@ class LogTimesTest {
         period(DAY, DAY + 5, DAY + 10);
         period(10, 15, 20);
         assertThat(shown()).containsExactly(5L, 15L);
+    }
+
+    @Test
+    void startThatWasAheadForLongerThanItsErrorIsCorrected() {
+        period(0, 5, 10);
+        period(HOUR + 60, HOUR + 100, 4 * HOUR);
+        period(3 * HOUR, 3 * HOUR + 5, 3 * HOUR + 10);
+        assertThat(shown()).containsExactly(5L, 100L, 3 * HOUR + 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {30, -30})
+    void jumpThatLastedLongerThanItsErrorIsCorrected(long error) {
+        period(-100, 5, 10);
+        period(10 + error, 20 + error, 100 + error);
+        period(100, 105, 110);
+        assertThat(shown()).containsExactly(5L, 20L, 105L);
+    }
+
+    @Test
+    void stopAboutAsLongAsAnEarlierErrorMovesNoFrame() {
+        period(0, 5, 10);
+        period(HOUR + 10, HOUR + 15, HOUR + 20);
+        period(20, 25, DAY);
+        period(DAY + HOUR + 60, 2 * DAY, 2 * DAY);
+        assertThat(shown()).containsExactly(5L, 15L, 25L, 2 * DAY);
+    }
+
+    @Test
+    void stepBackAfterARestartMovesNoEarlierFrame() {
+        period(0, 5, 10);
+        period(20, 25, DAY);
+        period(DAY - 6, DAY, DAY + 10);
+        assertThat(shown()).containsExactly(5L, 25L, DAY);
     }
 
     @Test
