@@ -390,8 +390,7 @@ public final class Minidote extends Database implements AutoCloseable {
         return new Earlier(view(new PointInTime.Had(clock), Scope.ALL), this);
     }
 
-    /// All there was at the last moment at which nothing had happened here that was done later than
-    /// `time`.
+    /// The data that this replica had at `time`. An update counts from its arrival here.
     public Earlier at(Instant time) {
         NullCheck.of(time, "time");
         return new Earlier(view(new PointInTime.At(time, false), Scope.ALL), this);
@@ -403,8 +402,7 @@ public final class Minidote extends Database implements AutoCloseable {
         return values(NullCheck.copy(keys, "keys"), new PointInTime.Had(clock));
     }
 
-    /// The values of all keys at the last moment at which nothing had happened here that was done
-    /// later than `time`, and the clock of that moment.
+    /// The values of all keys that this replica had at `time`, and the clock of that moment.
     public Values readObjectsAt(List<Key<?, ?, ?>> keys, Instant time) {
         NullCheck.of(time, "time");
         return values(NullCheck.copy(keys, "keys"), new PointInTime.At(time, false));
