@@ -269,6 +269,57 @@ class CorrectedClocksTest {
         assertThat(a.replica.correction()).isZero();
     }
 
+    /// The first reports of a starting node are often late.
+    @Test
+    void lateReportsOfCorrectedMembersDoNotBringTheWrongTimeBack() {
+        b.ahead = DAY;
+        c.ahead = DAY;
+        pass(8);
+        cluster.isolate("b");
+        cluster.isolate("c");
+        pass(7);
+        for (var returning : List.of(b, c)) {
+            returning.ahead = Duration.ofSeconds(-3);
+            returning.restart();
+            cluster.heal("a", returning.id.name());
+        }
+        for (var i = 0; i < 8; i++) {
+            cluster.pass(200);
+            assertThat(a.replica.correction()).isZero();
+            assertThat(a.replica.status().clocks().trouble()).isEmpty();
+        }
+    }
+
+    /// A link keeps reports while it is down.
+    @Test
+    void queuedReportsOfCorrectedClocksHideNoKey() {
+        a.update(set("string", "v"), expire("string", 600));
+        pass(1);
+        var queued = new ArrayList<Cluster.Message>();
+        cluster.fate =
+                message -> {
+                    queued.add(message);
+                    return List.of();
+                };
+        b.ahead = DAY;
+        c.ahead = DAY;
+        pass(8);
+        b.ahead = Duration.ZERO;
+        c.ahead = Duration.ZERO;
+        pass(2);
+        cluster.fate =
+                message -> {
+                    queued.add(message);
+                    var all = List.copyOf(queued);
+                    queued.clear();
+                    return all;
+                };
+        for (var i = 0; i < 8; i++) {
+            pass(1);
+            assertThat(keys(a)).containsExactly("string");
+        }
+    }
+
     @Test
     void nodeThatWasFrozenKeepsTheTimeOfItsPeers() {
         c.ahead = DAY;

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Compares this machine's clock with the clocks of the peers' machines. The cluster's time is the
 /// median of all clocks, so one wrong clock among three changes nothing at any replica.
@@ -192,7 +193,7 @@ public final class MachineClocks {
         var agreed = theirs.agreed().map(time -> Duration.between(steadyTime, time));
         earliest = ahead.compareTo(earliest) < 0 ? ahead : earliest;
         latest = ahead.compareTo(latest) > 0 ? ahead : latest;
-        var known = peers.containsKey(from) ? peers.get(from) : silent.remove(from);
+        var known = peers.containsKey(from) ? peers.get(from) : returned(from);
         // A clock that is corrected to the time of this machine needs no confirmation.
         var expected =
                 known != null && known.isConfirmed() && known.ahead().compareTo(own()) < 0
@@ -203,6 +204,7 @@ public final class MachineClocks {
                 from,
                 known == null
                                 || ahead.compareTo(known.ahead()) >= 0
+                                || isCorrected(known.ahead(), ahead)
                                 || isConfirmed && !steadyTime.isBefore(known.at().plus(BEST_FOR))
                         ? new Heard(ahead, agreed, steadyTime, steadyTime, isConfirmed)
                         : new Heard(
@@ -211,6 +213,20 @@ public final class MachineClocks {
                                 known.at(),
                                 steadyTime,
                                 isConfirmed || known.isConfirmed()));
+    }
+
+    /// The last clock of a peer that was silent. One that was ahead may have been corrected, so
+    /// this machine's clock stands in for it.
+    private @Nullable Heard returned(ReplicaId peer) {
+        var last = silent.remove(peer);
+        return last == null || last.ahead().compareTo(own()) <= 0
+                ? last
+                : new Heard(own(), last.agreed(), last.at(), last.last(), last.isConfirmed());
+    }
+
+    /// Whether a clock has gone back to that of this machine, by more than a slow message explains.
+    private boolean isCorrected(Duration before, Duration reported) {
+        return before.minus(reported).compareTo(BEST_FOR) > 0 && !isFar(reported.minus(own()));
     }
 
     /// Notes a report, and returns false if a delay may explain its difference to `expected`.
