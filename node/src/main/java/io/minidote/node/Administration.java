@@ -379,7 +379,7 @@ public final class Administration {
         if (!words.isEmpty() && !words.equals(List.of(FORCE))) {
             throw refusal("found takes nothing or %s, not '%s'", FORCE, said(words));
         }
-        var objection = node.storage().objectionToFounding(node.view());
+        var objection = node.storage().objectionToFounding(node.loop().log());
         if (words.isEmpty() && objection.isPresent()) {
             throw refusal("%s", objection.get());
         }

@@ -1,10 +1,10 @@
 package io.minidote.runtime;
 
 import io.minidote.clock.ReplicaId;
-import io.minidote.state.View;
 import io.minidote.storage.DataDirectory;
 import io.minidote.storage.Disk;
 import io.minidote.storage.FileDisk;
+import io.minidote.storage.OperationLog;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,11 +34,13 @@ public interface NodeStorage extends Closeable {
     /// The replicas whose data is archived, the latest last.
     List<ReplicaId> setAside();
 
-    /// Why a node that shows `view` should not found a cluster. An empty cluster would get the
-    /// archived updates of this node, but neither its removals nor the updates of other nodes.
-    default Optional<String> objectionToFounding(View view) {
+    /// Why this node should not found a cluster. An empty cluster would get the archived updates of
+    /// this node, but neither its removals nor the updates of other nodes.
+    ///
+    /// @param log the open log. Unlike the published view, it shows the data before the first turn
+    default Optional<String> objectionToFounding(OperationLog log) {
         var archived = setAside();
-        if (archived.isEmpty() || !view.clock().isEmpty()) {
+        if (archived.isEmpty() || log.appended() > 0) {
             return Optional.empty();
         }
         return Optional.of(

@@ -160,7 +160,7 @@ final class Turns {
         }
         if (node.options.founds()) {
             node.storage
-                    .objectionToFounding(node.gateway.view())
+                    .objectionToFounding(node.incarnation().log())
                     .ifPresentOrElse(
                             why -> LOG.warn("the setting found is ignored: {}", why),
                             () -> node.tell(new Input.FoundCluster()));

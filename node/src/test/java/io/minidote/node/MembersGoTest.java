@@ -145,6 +145,33 @@ class MembersGoTest {
     }
 
     @Test
+    void foundContinuesWithDataBesideAnArchiveAndCreatesAClusterByForce() throws IOException {
+        try (var nodes = new Nodes(folder, "a", "b").openAll()) {
+            added(nodes.get("a"), "from a");
+            added(nodes.get("b"), "from b");
+            told(nodes.get("b"), "rebuild");
+            await().atMost(LONG).until(() -> elements(nodes.get("b")).size() == 2);
+            assertThat(nodes.get("b").storage().setAside()).hasSize(1);
+            told(nodes.get("a"), "leave");
+            nodes.close("a");
+            nodes.close("b");
+
+            var empty = nodes.open("a");
+            await().atMost(LONG).until(() -> told(empty, "status").contains("in aside/"));
+            assertThat(ask(empty, "found")).isInstanceOf(Administration.Answer.Refused.class);
+            told(empty, "found", "--force");
+            await().atMost(LONG).until(() -> elements(empty).contains("from a"));
+            assertThat(elements(empty)).containsExactly("from a");
+            nodes.close("a");
+
+            var restored = nodes.with(Setting.NEW_REPLICA, true).open("b");
+            told(restored, "found");
+            Nodes.awaitServing(restored);
+            assertThat(elements(restored)).containsExactlyInAnyOrder("from a", "from b");
+        }
+    }
+
+    @Test
     void aDeadMemberIsForgottenWhenNoMemberHearsIt() throws IOException {
         try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
             var a = nodes.get("a");
