@@ -12,6 +12,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.node.Node;
 import io.minidote.replica.Change;
+import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -126,6 +128,25 @@ class BusyWriterTest {
             assertThatThrownBy(client::receive).isInstanceOf(IOException.class);
             assertThat(atB.call("GET", "k")).isEqualTo(new Reply.Text("new"));
             stop.join();
+        }
+    }
+
+    @Test
+    void aLoneNodeRunsItsAcceptedScriptsBeforeItStops() throws IOException {
+        try (var nodes = ShardsInTest.serving(folder, 1, 1, Map.of("shutdown.timeout", "60s"));
+                var client = nodes.connect(0, 0);
+                var other = nodes.connect(0, 0)) {
+            var release = new CompletableFuture<Intent.Outcome>();
+            var node = nodes.node(0, 0);
+            node.update(
+                    VectorClock.EMPTY, Instant.now().plusSeconds(60), _ -> release.join(), _ -> {});
+            node.flush();
+            sendScripts(client, "n", 1);
+            awaitAccepted(client, other);
+            var _ = release.completeOnTimeout(Intent.Outcome.DROPPED, 2, TimeUnit.SECONDS);
+            nodes.stop(0, 0);
+
+            receiveCounts(client, 1);
         }
     }
 

@@ -56,7 +56,7 @@ public final class DoorContext implements ScriptContext {
     /// The maximum number of remembered stream positions: some megabytes.
     private static final int STREAM_READERS = 20_000;
 
-    /// How long a closing door waits for scripts, and for clients to take their replies.
+    /// How long a closing door waits for clients to take their replies.
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     /// Maximum number of open exports. Each keeps a view, and so all data that was replaced since.
@@ -204,9 +204,11 @@ public final class DoorContext implements ScriptContext {
         var deadline = System.nanoTime() + options.shutdownTimeout().toNanos();
 
         var patience = Math.min(options.shutdownTimeout().toNanos() / 4, PATIENCE.toNanos());
+        // A node without members has had no drain. Its scripts get the same time.
+        var forScripts = options.shutdownTimeout().toNanos() / 5 * 2;
         var _ =
                 ForkJoinPool.commonPool()
-                        .schedule(runningScript::close, patience, TimeUnit.NANOSECONDS);
+                        .schedule(runningScript::close, forScripts, TimeUnit.NANOSECONDS);
         keyEvents.want("");
         scripts.close();
         var channels = List.copyOf(connections.values());
