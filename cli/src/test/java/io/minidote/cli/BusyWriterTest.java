@@ -296,6 +296,9 @@ class BusyWriterTest {
             operator.call("CLIENT", "PAUSE", "60000", "WRITE").orFail();
             assertThat(operator.call("LLEN", "jobs").number()).isOne();
             assertThat(operator.call("LLEN", "lock:jobs").number()).isOne();
+            nodes.call(0, 0, "XADD", "lock:s", "1-1", "f", "v").orFail();
+            assertThat(operator.call("XREAD", "BLOCK", "0", "STREAMS", "lock:s", "0").toString())
+                    .contains("1-1");
             operator.call("CLIENT", "UNPAUSE").orFail();
             assertThat(blocked.receive().texts()).containsExactly("jobs", "job");
             assertThat(strongBlocked.receive().texts()).containsExactly("lock:jobs", "job");

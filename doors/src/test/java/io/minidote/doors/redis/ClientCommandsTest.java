@@ -197,6 +197,28 @@ class ClientCommandsTest {
     }
 
     @Test
+    void aBlockingReadContinuesDuringAPauseOfWrites() throws Exception {
+        try (var door = open();
+                var me = client(door)) {
+            me.ask("XADD", "s", "1-1", "f", "v");
+            me.ask("CLIENT", "PAUSE", "600000", "WRITE");
+            assertThat(me.ask("XREAD", "BLOCK", "0", "STREAMS", "s", "0")).contains("1-1");
+        }
+    }
+
+    @Test
+    void unpauseEndsAPauseThatStillWaitsForAcceptedWrites() throws Exception {
+        try (var door = open();
+                var me = client(door)) {
+            me.ask("MULTI");
+            me.ask("CLIENT", "PAUSE", "600000", "WRITE");
+            me.ask("CLIENT", "UNPAUSE");
+            assertThat(me.ask("EXEC")).isEqualTo("[+OK, +OK]");
+            assertThat(me.ask("SET", "k", "v")).isEqualTo("+OK");
+        }
+    }
+
+    @Test
     void aPauseOfAllEndsByItself() throws Exception {
         try (var door = open();
                 var me = client(door);

@@ -2,6 +2,7 @@ package io.minidote.doors.redis.backpressure;
 
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /// The time until which CLIENT PAUSE holds back requests.
 public final class Pause {
@@ -19,6 +20,8 @@ public final class Pause {
 
     private volatile Optional<Said> said = Optional.empty();
 
+    private CompletableFuture<Boolean> nextEnd = new CompletableFuture<>();
+
     /// The number of commands that wait for the accepted writes.
     private volatile int holds;
 
@@ -31,8 +34,22 @@ public final class Pause {
         holds = holds - 1;
     }
 
-    /// Begins a pause. A present pause is extended, never shortened or restricted.
-    public synchronized void begin(Duration length, boolean all) {
+    /// Begins a pause after an event, unless [#end] comes first.
+    ///
+    /// @return completes in either case
+    public synchronized CompletableFuture<Void> beginAfter(
+            CompletableFuture<?> event, Duration length, boolean all) {
+        var cancelled = nextEnd;
+        return CompletableFuture.anyOf(event, cancelled)
+                .thenRun(() -> beginUnless(cancelled, length, all));
+    }
+
+    /// A present pause is extended, never shortened or restricted.
+    private synchronized void beginUnless(
+            CompletableFuture<?> cancelled, Duration length, boolean all) {
+        if (cancelled.isDone()) {
+            return;
+        }
         long left = said.map(Said::left).orElse(0L);
         said =
                 Optional.of(
@@ -43,6 +60,9 @@ public final class Pause {
 
     public synchronized void end() {
         said = Optional.empty();
+        var ended = nextEnd;
+        nextEnd = new CompletableFuture<>();
+        ended.complete(true);
     }
 
     /// The remaining time of the pause for a request, in nanoseconds; 0 if it may run.

@@ -95,7 +95,7 @@ final class CommandCall extends WriterCall {
 
     /// The element may come from another replica while this one must not write. During a drain a
     /// reader must not see it either.
-    private boolean isHeld() {
+    boolean isHeld() {
         var door = DoorContext.of(request);
         return isWrite() ? door.holdsWrites() : door.replica().failover().isDraining();
     }

@@ -103,7 +103,14 @@ final class StrongUpdates implements Asker {
             return () -> {};
         }
         var sender = sender(client.replyMode().protocol(), intent.facts().request());
-        return new StrongWait(this, call, intent, sender, limit.orElse(Duration.ZERO), answer)
+        return new StrongWait(
+                        this,
+                        call,
+                        intent,
+                        sender,
+                        limit.orElse(Duration.ZERO),
+                        call::isHeld,
+                        answer)
                 .begin();
     }
 
@@ -135,11 +142,6 @@ final class StrongUpdates implements Asker {
     @Override
     public boolean hasLeft() {
         return client.hasLeft();
-    }
-
-    @Override
-    public boolean holdsWrites() {
-        return client.door().holdsWrites();
     }
 
     @Override

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -83,8 +84,12 @@ public final class Updates {
 
     /// Begins a write when no earlier one is at the leader or waits for it.
     private void afterStrong(Runnable begin) {
+        afterStrong(client.door()::holdsWrites, begin);
+    }
+
+    private void afterStrong(BooleanSupplier isHeld, Runnable begin) {
         replyQueue.sendBatch();
-        replyQueue.hold(() -> isStrongIdle() && mayBeginWrite(), begin);
+        replyQueue.hold(() -> isStrongIdle() && mayBegin(isHeld.getAsBoolean()), begin);
     }
 
     private boolean isStrongIdle() {
@@ -94,7 +99,10 @@ public final class Updates {
     /// Whether a write may begin that has waited since its checks. If not, the connection is woken
     /// later.
     boolean mayBeginWrite() {
-        var isHeld = client.door().holdsWrites();
+        return mayBegin(client.door().holdsWrites());
+    }
+
+    private boolean mayBegin(boolean isHeld) {
         if (isHeld && !wakesLater) {
             wakesLater = true;
             var _ =
@@ -273,7 +281,9 @@ public final class Updates {
     /// A blocking command such as BLPOP: it may wait for an element, and all later requests wait
     /// for its reply.
     void updateOrBlock(CommandCall call, Intent intent, Optional<StoredReply> kept) {
-        afterStrong(() -> block(call, own(named(intent, kept).holding(call.bytes())), kept));
+        afterStrong(
+                call::isHeld,
+                () -> block(call, own(named(intent, kept).holding(call.bytes())), kept));
     }
 
     private void block(CommandCall call, Intent intent, Optional<StoredReply> kept) {

@@ -317,10 +317,12 @@ public final class ClientCommands {
                             .formatted(BlockingRequests.LONGEST.toMillis()));
         }
         var door = connection.door();
-        Runnable begin =
-                () -> door.pause().begin(Duration.ofMillis(millis.getAsLong()), mode.equals("ALL"));
+        var length = Duration.ofMillis(millis.getAsLong());
         var writes = door.acceptedWrites();
-        connection.replyQueue().delayReply(writes.holding(() -> writes.settle().thenRun(begin)));
+        var begun =
+                writes.holding(
+                        () -> door.pause().beginAfter(writes.settle(), length, mode.equals("ALL")));
+        connection.replyQueue().delayReply(begun);
         return Answer.OK;
     }
 }

@@ -24,9 +24,6 @@ public interface Asker {
 
     boolean hasLeft();
 
-    /// Whether no write may begin, because of a pause or a drain.
-    boolean holdsWrites();
-
     /// Runs a task on the connection's event loop, unless the door has closed. From any thread.
     void later(Duration delay, Runnable task);
 

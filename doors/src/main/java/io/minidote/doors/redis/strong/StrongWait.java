@@ -8,6 +8,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Writing;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// A blocking command on strong keys, such as BLPOP.
@@ -30,6 +31,7 @@ public final class StrongWait {
     private final Intent intent;
     private final Forwarded.Sender sender;
     private final Duration limit;
+    private final BooleanSupplier isHeld;
     private final Consumer<Response> answer;
     private final long began = System.nanoTime();
 
@@ -46,18 +48,21 @@ public final class StrongWait {
 
     /// @param intent runs the call at this replica
     /// @param limit see [#limit]
+    /// @param isHeld whether a pause or a drain keeps the call from running
     public StrongWait(
             Asker asker,
             Forwardable call,
             Intent intent,
             Forwarded.Sender sender,
             Duration limit,
+            BooleanSupplier isHeld,
             Consumer<Response> answer) {
         this.asker = asker;
         this.call = call;
         this.intent = intent;
         this.sender = sender;
         this.limit = limit;
+        this.isHeld = isHeld;
         this.answer = answer;
         clock = asker.seen();
     }
@@ -117,7 +122,7 @@ public final class StrongWait {
             answer.accept(response);
         } else if (asker.hasLeft()) {
             endWithoutElement();
-        } else if (asker.holdsWrites()) {
+        } else if (isHeld.getAsBoolean()) {
             asker.later(PAUSE, this::tryAgain);
         } else {
             asker.replica()
