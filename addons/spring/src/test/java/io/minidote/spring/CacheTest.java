@@ -240,6 +240,21 @@ class CacheTest {
     }
 
     @Test
+    void aValueWithoutRoomIsNotCached() {
+        caching(Programs.inMemory("minidote.memory.max=2 MiB"))
+                .run(context -> {
+                    var cache = products(context);
+                    cache.put("milk", "old");
+                    cache.put("milk", "x".repeat(2_200_000));
+                    assertThat(cache.get("milk")).isNull();
+
+                    context.getBean(Minidote.class).node().eviction().lowerLimit(1);
+                    assertThat(context.getBean(Catalogue.class).find("tea").name())
+                            .isEqualTo("tea");
+                });
+    }
+
+    @Test
     void theProgramsOwnChoiceStays() {
         Programs.inMemory().run(context -> assertThat(context).doesNotHaveBean(CacheManager.class));
         caching(Programs.inMemory("spring.cache.type=simple"))

@@ -2,8 +2,10 @@ package io.minidote.spring;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.api.Minidote;
+import io.minidote.api.NotDone;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.spring.Programs.Sites;
@@ -194,6 +196,25 @@ class WebSessionTest {
                 assertThat(send(context, (_, _) -> {}).getCookies()).isEmpty();
             });
         });
+    }
+
+    @Test
+    void usersOfAFullNodeCanReadAndLogOut(@TempDir Path folder) {
+        program.withPropertyValues("minidote.data.dir=" + folder).run(context -> {
+                    var id = create(context, Map.of("user", "ada"));
+                    // Only removals are accepted.
+                    context.getBean(Minidote.class).node().eviction().setLogFull(true);
+                    var later = Instant.now().plusSeconds(1);
+                    change(context, id, session -> session.setLastAccessedTime(later));
+                    assertThatThrownBy(() ->
+                                    change(
+                                            context,
+                                            id,
+                                            session -> session.setAttribute("a", "b")))
+                            .isInstanceOf(NotDone.OutOfMemory.class);
+                    sessions(context).deleteById(id);
+                    assertThat(sessions(context).findById(id)).isNull();
+                });
     }
 
     @Test

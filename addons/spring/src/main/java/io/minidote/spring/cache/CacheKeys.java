@@ -30,6 +30,7 @@ final class CacheKeys {
         return Bytes.of(text(key));
     }
 
+    @SuppressWarnings("JavaUtilDate") // programs use it as a key
     private static String text(@Nullable Object key) {
         return switch (key) {
             case null -> "null()";

@@ -95,9 +95,21 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
         return source.counter(CLEARS, name).value();
     }
 
+    /// An entry for which the node has no room counts as evicted at once.
     @Override
     public void put(Object key, @Nullable Object value) {
-        db.update(entry(CacheKeys.of(key), value, clears(db)));
+        var place = CacheKeys.of(key);
+        try {
+            db.update(entry(place, value, clears(db)));
+        } catch (NotDone.OutOfMemory | NotDone.NoRoom full) {
+            LOG.debug("a value of the cache {} is not stored: {}", name, full.getMessage());
+            db.update(List.of(removal(place)));
+        }
+    }
+
+    private Change<?, ?, ?> removal(Bytes place) {
+        return new Change<>(
+                new Key<>(bucket, place, StringValue.TYPE), new StringValue.Operation.Reset());
     }
 
     private List<Change<?, ?, ?>> entry(Bytes place, @Nullable Object value, long clears) {
@@ -212,10 +224,7 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
     @Override
     public void clear() {
         try (var keys = db.keys(bucket, Bytes.EMPTY)) {
-            keys.<Change<?, ?, ?>>map(key ->
-                            new Change<>(
-                                    new Key<>(bucket, key, StringValue.TYPE),
-                                    new StringValue.Operation.Reset()))
+            keys.<Change<?, ?, ?>>map(this::removal)
                     .gather(Gatherers.windowFixed(KEYS_AT_ONCE))
                     .forEach(db::update);
         }

@@ -27,10 +27,11 @@ final class WebSession implements Session {
     }
 
     boolean isChanged() {
-        return !getId().equals(storedId)
-                || hasNewAccess
-                || hasNewTimeout
-                || !changedAttributes.isEmpty();
+        return hasNewAccess || hasNewContent();
+    }
+
+    boolean hasNewContent() {
+        return !getId().equals(storedId) || hasNewTimeout || !changedAttributes.isEmpty();
     }
 
     void markSaved() {

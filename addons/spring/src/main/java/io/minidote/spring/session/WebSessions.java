@@ -1,6 +1,7 @@
 package io.minidote.spring.session;
 
 import io.minidote.api.Minidote;
+import io.minidote.api.NotDone;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
@@ -91,7 +92,14 @@ final class WebSessions implements SessionRepository<WebSession> {
             var storedId = session.storedId;
             var stored = storedId == null ? RecursiveResetMap.EMPTY : read(storedId);
             if (storedId == null || number(stored, CREATED).isPresent()) {
-                db.update(changes(session, stored));
+                try {
+                    db.update(changes(session, stored));
+                } catch (NotDone.OutOfMemory | NotDone.NoRoom | NotDone.NoReplicas refused) {
+                    // A request that only reads succeeds, but does not extend its session.
+                    if (session.hasNewContent()) {
+                        throw refused;
+                    }
+                }
                 session.markSaved();
             }
         }
