@@ -200,17 +200,15 @@ class WebSessionTest {
 
     @Test
     void usersOfAFullNodeCanReadAndLogOut(@TempDir Path folder) {
-        program.withPropertyValues("minidote.data.dir=" + folder).run(context -> {
+        program.withPropertyValues("minidote.data.dir=" + folder)
+                .run(context -> {
                     var id = create(context, Map.of("user", "ada"));
                     // Only removals are accepted.
                     context.getBean(Minidote.class).node().eviction().setLogFull(true);
                     var later = Instant.now().plusSeconds(1);
                     change(context, id, session -> session.setLastAccessedTime(later));
                     assertThatThrownBy(() ->
-                                    change(
-                                            context,
-                                            id,
-                                            session -> session.setAttribute("a", "b")))
+                                    change(context, id, session -> session.setAttribute("a", "b")))
                             .isInstanceOf(NotDone.OutOfMemory.class);
                     sessions(context).deleteById(id);
                     assertThat(sessions(context).findById(id)).isNull();
