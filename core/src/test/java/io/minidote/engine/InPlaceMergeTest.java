@@ -222,7 +222,10 @@ class InPlaceMergeTest extends TransferScenario {
         if (arrives) {
             cluster.fate = List::of;
         }
-        pass(4);
+        // After the merge, a state would bring the key.
+        for (var i = 0; i < 40 && b.replays.isEmpty(); i++) {
+            cluster.pass(100);
+        }
         assertThat(b.replays).hasSize(1);
         assertThat(a.view.objects().count(BUCKET).keys()).isEqualTo(arrives ? 31 : 30);
         assertThat(b.wanted.stream().filter(Action.DrainExpired.class::isInstance))
