@@ -256,8 +256,8 @@ final class RemoteApplier {
 
     /// Whether to accept a frame. When this replica has reported how many events of a leaving
     /// member it has, it accepts more of them only from members that have a say in the cut, or if a
-    /// waiting transaction of such a member has seen them. Other replicas may have events beyond
-    /// the cut.
+    /// waiting transaction of a member that has or will have a say has seen them. Other replicas
+    /// may have events beyond the cut.
     private boolean mayTake(ReplicaId from, Frame frame) {
         var membership = context.membership();
         var origin = frame.first().replica();
@@ -267,7 +267,7 @@ final class RemoteApplier {
         return membership.mayTake(origin, frame.last(), from)
                 || frame.last()
                         <= context.broadcast.needed(
-                                origin, other -> membership.hasSay(other, origin));
+                                origin, other -> membership.vouchesFor(other, origin));
     }
 
     void deliver(CausalBroadcast.Delivery<Transaction> delivery) {

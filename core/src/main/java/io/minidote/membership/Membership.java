@@ -336,6 +336,12 @@ public record Membership(
         return remains(member) && (!excused(member, leaver) || ceased(leaver).containsKey(member));
     }
 
+    /// Whether the events of `leaver` that a transaction of `member` has seen are within the cut.
+    /// An excused member that owes a report on another leaving member reports on `leaver`, too.
+    public boolean vouchesFor(ReplicaId member, ReplicaId leaver) {
+        return hasSay(member, leaver) || remains(member) && owesCeasing(member);
+    }
+
     /// Whether events of `origin` up to `last` may be accepted from `from`. Events of a leaving
     /// replica are accepted only if a member that has a say in its cut has them: others may have
     /// events beyond the cut.
