@@ -104,7 +104,7 @@ final class JoinHandler {
                         envelope, hello, context.membership().cluster(), context.steadyTime);
         if (envelope.cluster() != 0 && envelope.cluster() == context.cluster()) {
             context.antiEntropy().heard(from);
-            context.identityCheck.heard(from, context.steadyTime);
+            context.identityCheck.heard(from, hello.clock().get(context.self), context.steadyTime);
             context.meet(from, context.membership().completed(hello.clock()));
             if (!context.compares(from)) {
                 context.identityCheck.passed(from, context.steadyTime);

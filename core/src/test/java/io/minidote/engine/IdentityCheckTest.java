@@ -142,6 +142,74 @@ class IdentityCheckTest {
         assertThat(cluster.machine("b").view.read(SET).value()).hasSize(4);
     }
 
+    /// a admits d, but d receives no state. The others don't reach d.
+    private Cluster.Machine admitWithoutState() {
+        restartAndSettle();
+        a.update(add("one"));
+        cluster.wipe("d", 4);
+        cluster.isolate("d");
+        cluster.heal("a", "d");
+        cluster.fate =
+                it -> it.content() instanceof PeerMessage.AskForState ? List.of() : List.of(it);
+        cluster.introduce("a", "d");
+        pass(1_000);
+        var d = cluster.machine("d");
+        assertThat(a.view.membership().contains(d.id)).isTrue();
+        assertThat(d.view.clock().isEmpty()).isTrue();
+        cluster.fate = List::of;
+        return d;
+    }
+
+    @Test
+    void aMemberWithoutDataGetsTheStateAfterALostConnection() {
+        var d = admitWithoutState();
+        a.step(new Input.Disconnected("d"), new Input.Connected("d"));
+        pass(3_000);
+        assertThat(d.view.read(SET).value()).hasSize(1);
+    }
+
+    @Test
+    void aMemberWithoutDataGetsTheStateAfterARestartOfItsDonor() {
+        var d = admitWithoutState();
+        restartAndCheck();
+        pass(4_000);
+        assertThat(d.view.read(SET).value()).hasSize(1);
+    }
+
+    @Test
+    void aMemberWithoutDataNeitherShortensTheCheckNorGetsTheStateDuringIt() {
+        var d = admitWithoutState();
+        cluster.isolate("a");
+        restartAndCheck();
+        pass(PATIENCE.toMillis() - 500);
+        assertThat(a.replica.serves()).isFalse();
+        assertThat(d.view.clock().isEmpty()).isTrue();
+    }
+
+    @Test
+    void aMemberThatLacksTheJoinOfAReplicaGetsItsUpdates() {
+        cluster.isolate("c");
+        cluster.wipe("d", 4);
+        cluster.cut("c", "d");
+        cluster.introduce("a", "d");
+        cluster.settle();
+        var d = cluster.machine("d");
+        d.restart();
+        d.step(new Input.CheckIdentity(PATIENCE));
+        cluster.settle();
+        d.update(add("one"));
+        cluster.heal("c", "d");
+        cluster.introduce("c", "d");
+        pass(4_000);
+        assertThat(cluster.machine("c").view.read(SET).value()).hasSize(1);
+    }
+
+    private void pass(long millis) {
+        for (var passed = 0; passed < millis; passed += 100) {
+            cluster.pass(100);
+        }
+    }
+
     @Test
     void aReplicaCanBeReadWhileTheOthersCompare() {
         a.update(add("one"));

@@ -41,6 +41,9 @@ public final class IdentityCheck {
     /// the wait for it.
     private final Map<ReplicaId, Instant> uncompared = new TreeMap<>();
 
+    /// The uncompared members whose latest greeting had no event of this replica.
+    private final SortedSet<ReplicaId> blank = new TreeSet<>();
+
     private Instant until = Instant.EPOCH;
     private Instant lastTick = Instant.EPOCH;
 
@@ -75,12 +78,26 @@ public final class IdentityCheck {
     /// A member is unreachable. Meanwhile it may receive other updates from a copy of this replica.
     public void unreachable(ReplicaId member) {
         uncompared.put(member, Instant.MAX);
+        blank.remove(member);
     }
 
     /// A member is reachable, and has to compare.
-    public void heard(ReplicaId member, Instant now) {
+    ///
+    /// @param count the number of this replica's events that the member has
+    public void heard(ReplicaId member, long count, Instant now) {
+        if (count == 0 && isUncompared(member)) {
+            blank.add(member);
+        } else {
+            blank.remove(member);
+        }
         uncompared.computeIfPresent(
                 member, (_, end) -> end.equals(Instant.MAX) ? now.plus(COMPARING) : end);
+    }
+
+    /// Whether a member may receive data before it has compared. Without an event of this replica
+    /// it has nothing to compare, and may need that data to learn of this replica at all.
+    boolean isExempt(ReplicaId member) {
+        return isPassed() && blank.contains(member);
     }
 
     /// A member has compared: everything that it has of this replica is here.

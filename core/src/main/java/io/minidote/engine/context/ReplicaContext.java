@@ -228,7 +228,8 @@ public final class ReplicaContext {
         watches.published(published(), outbox::emit);
         phase = phaseOf(published().membership());
         sentBounds =
-                Optional.of(new SentBounds(published().clock(), this::accepts, this::compares));
+                Optional.of(
+                        new SentBounds(published().clock(), this::accepts, this::withholdsFrom));
         antiEntropy =
                 Optional.of(
                         new AntiEntropy(
@@ -474,10 +475,14 @@ public final class ReplicaContext {
         isPaused = true;
     }
 
-    /// Whether a peer has yet to report which runs of this replica it knows. Until then nothing is
-    /// sent to it, because this replica may be a copy.
+    /// Whether a peer has yet to report which runs of this replica it knows.
     public boolean compares(ReplicaId peer) {
         return identityCheck.isUncompared(peer) && accepts(peer) && !runs().isEmpty();
+    }
+
+    /// Whether no data is sent to a peer yet, because this replica may be a copy.
+    private boolean withholdsFrom(ReplicaId peer) {
+        return compares(peer) && !identityCheck.isExempt(peer);
     }
 
     /// This replica's own runs.
