@@ -50,6 +50,10 @@ final class Network {
     private final Subject.Maker maker;
     private final Map<String, SimulatedNode> nodes = new LinkedHashMap<>();
     private final Map<String, Map<String, Direction>> directions = new LinkedHashMap<>();
+
+    /// By node, the time of its latest message on a link that was not cut.
+    private final Map<String, Long> lastSent = new LinkedHashMap<>();
+
     private BiFunction<SimulatedNode, PeerMessage, PeerMessage> tampering = (_, message) -> message;
     private Optional<SlowLinks> slowLinks = Optional.empty();
     private double loss;
@@ -154,6 +158,7 @@ final class Network {
             disturb(0);
             return;
         }
+        lastSent.put(from, run.agenda.micros());
         var message = tampering.apply(node(to), envelope.message());
         var packet = packet(new Envelope(envelope.from(), envelope.cluster(), message));
         if (slowLinks.isPresent()) {
@@ -349,6 +354,11 @@ final class Network {
             }
         }
         return true;
+    }
+
+    /// Whether a message that a node has sent after `micros` may reach another node.
+    boolean hasSentAfter(String name, long micros) {
+        return lastSent.getOrDefault(name, Long.MIN_VALUE) > micros;
     }
 
     void slowReports(String from, String to) {

@@ -70,17 +70,20 @@ final class WrongClock {
         run.tally.add(isAhead ? Count.CLOCK_HOURS_AHEAD : Count.CLOCK_HOURS_BEHIND);
         run.tell(new Event.ClockHoursWrong(true));
         change(node, isAtStart, () -> node.clock().jump(isAhead ? error : error.negated()));
-        run.agenda.in(wrongFor, () -> correct(node, apart));
+        var since = run.agenda.micros();
+        run.agenda.in(wrongFor, () -> correct(node, apart, since));
         run.agenda.in(cutFor, () -> apart.forEach(other -> heal(node, other)));
         run.agenda.in(cutFor + AFTERWARDS_MICROS, () -> isBusy = false);
     }
 
     /// @param apart the nodes that it was cut off from
-    private void correct(SimulatedNode node, List<SimulatedNode> apart) {
+    /// @param since the time at which its clock became wrong
+    private void correct(SimulatedNode node, List<SimulatedNode> apart, long since) {
         var wasAlone =
                 apart.containsAll(nodes.without(node))
                         && nodes.contains(node)
-                        && network.isCutOff(node.name());
+                        && network.isCutOff(node.name())
+                        && !network.hasSentAfter(node.name(), since);
         change(node, chance.percent(40), node.clock()::correct);
         run.agenda.in(
                 wasAlone ? STEP_MICROS : REPORT_MICROS,
