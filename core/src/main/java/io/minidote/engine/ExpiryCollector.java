@@ -310,7 +310,10 @@ final class ExpiryCollector implements ExpiredKeys {
         index().maps().resumeUpTo(time);
         for (var location : index().keys().upTo(time, most)) {
             var end = end(location);
-            if (!names.isNew(NewNames.name(location), known)) {
+            var isNew = names.isNew(NewNames.name(location), known);
+            if ((!isNew || end > time) && !index().isHidden(context.state.slot(location))) {
+                more = true; // it is deferred after the next view
+            } else if (!isNew) {
                 index().keys().defer(location);
             } else if (end > time) {
                 index().keys().defer(location, end);

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 /// Index of all that expires in the working state: keys, and fields of maps.
 public final class ExpiryIndex {
 
+    private final Supplier<ObjectsBuilder> objects;
     private final KeyExpiryIndex keys;
 
     /// The maps by their earliest field, also a hidden one, which must be removed.
@@ -33,6 +34,7 @@ public final class ExpiryIndex {
     private long hidden = HybridTime.ZERO.millis();
 
     ExpiryIndex(Supplier<ObjectsBuilder> objects) {
+        this.objects = objects;
         keys = new KeyExpiryIndex(objects, ExpiryIndex::ofKey);
         maps = new KeyExpiryIndex(objects, slot -> ofFields(slot, NONE));
         showing = new KeyExpiryIndex(objects, slot -> ofFields(slot, hidden));
@@ -109,6 +111,12 @@ public final class ExpiryIndex {
         if (from != to) {
             showing.move(location, from, to);
         }
+    }
+
+    /// Whether the expiry of a key has reached the newest view and the numbers of keys. Only then
+    /// may the key be deferred: they don't look for deferred keys.
+    public boolean isHidden(Slot slot) {
+        return ofKey(slot) <= Math.min(hidden, objects.get().counted().millis());
     }
 
     /// The time at which the next field must be hidden.

@@ -13,6 +13,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
+import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Input;
 import io.minidote.state.Location;
 import java.time.Duration;
@@ -134,6 +135,28 @@ class ExpiringWhileSilentTest {
         for (var machine : cluster.machines.values()) {
             assertThat(value(machine, key)).as("at " + machine.id).isEqualTo(value);
         }
+    }
+
+    /// After the clock was set back, the time of views leaps to that of the latest update.
+    @Test
+    void aKeptKeyIsHiddenAndNotCountedAfterALeapOfTheTime() {
+        cluster.expiring = new ExpirySettings(Duration.ofMillis(200), 1_000);
+        a.restart();
+        a.update(set("old", "v"), expireIn("old", 13_000));
+        pass(2_000);
+        cluster.isolate("a");
+        pass(6_000);
+        for (var ahead : List.of(Duration.ofSeconds(5), Duration.ZERO)) {
+            a.ahead = ahead;
+            pass(1_200);
+            a.update(set("lasting", "v"));
+        }
+        assertThat(a.view.read(string("old")).exists()).isTrue();
+
+        pass(3_000);
+
+        assertThat(a.view.read(string("old")).exists()).isFalse();
+        assertThat(a.view.objects().count(BUCKET).keys()).isOne();
     }
 
     @Test
