@@ -20,6 +20,7 @@ import io.minidote.membership.Upgrade;
 import io.minidote.node.report.ReissueProgress;
 import io.minidote.replica.Change;
 import io.minidote.replica.Response;
+import io.minidote.storage.DataDirectory;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,6 +67,25 @@ class ReturnTest {
                             "milk",
                             "it takes something away",
                             "2 changes were replayed, 1 are listed for you, and 0");
+        }
+    }
+
+    @Test
+    void updatesOfAnEarlierReplicaOnTheSameDataAreReissued() throws IOException {
+        try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
+            added(nodes.get("a"), "milk");
+            await().atMost(LONG).until(() -> elements(nodes.get("c")).contains("milk"));
+            forgetWithoutHearing(nodes);
+            try (var data = DataDirectory.open(nodes.data("c"), "c", 1)) {
+                data.renew(7);
+            }
+
+            var again = nodes.open("c");
+            await().atMost(LONG)
+                    .untilAsserted(() ->
+                            assertThat(elements(nodes.get("a")))
+                                    .containsExactly("from c 1", "from c 2", "milk"));
+            assertThat(again.storage().setAside()).containsExactly(new ReplicaId("c", 7));
         }
     }
 

@@ -80,6 +80,9 @@ final class SimulatedNode {
     /// The replicas of this node since the disk was fresh, the latest last.
     private final List<ReplicaId> earlier = new ArrayList<>();
 
+    /// The earlier replicas on the present disk. Their updates are archived with it.
+    private final List<ArchivedDisk> renewed = new ArrayList<>();
+
     /// The events that the log had for certain when it was last open.
     private VectorClock durable = VectorClock.EMPTY;
 
@@ -431,6 +434,7 @@ final class SimulatedNode {
     void putIn(SimulatedDisk other) {
         DiskFaults.count(disk, run.tally);
         disk = other;
+        renewed.clear();
         seenDisk = maker.disk(disk);
         self = maker.identity(name, chance.seed());
         startedOver = false;
@@ -460,6 +464,7 @@ final class SimulatedNode {
         stop();
         run.tell(new Event.SetAside(self, nodes.elsewhere(this)));
         asides.forEach(ArchivedDisk::beginAnew);
+        asides.addAll(renewed);
         asides.add(new ArchivedDisk(self, durable.get(self), disk, this));
         earlier.add(self);
         putIn(new SimulatedDisk(chance.seed()));
@@ -521,6 +526,7 @@ final class SimulatedNode {
     void renew() {
         stop();
         disk.restart();
+        renewed.add(new ArchivedDisk(self, durable.get(self), disk, this));
         earlier.add(self);
         self = maker.identity(name, chance.seed());
         start();
