@@ -133,20 +133,23 @@ class BusyWriterTest {
 
     @Test
     void aLoneNodeRunsItsAcceptedScriptsBeforeItStops() throws IOException {
-        try (var nodes = ShardsInTest.serving(folder, 1, 1, Map.of("shutdown.timeout", "60s"));
-                var client = nodes.connect(0, 0);
-                var other = nodes.connect(0, 0)) {
-            var release = new CompletableFuture<Intent.Outcome>();
-            var node = nodes.node(0, 0);
-            node.update(
-                    VectorClock.EMPTY, Instant.now().plusSeconds(60), _ -> release.join(), _ -> {});
-            node.flush();
-            sendScripts(client, "n", 1);
-            awaitAccepted(client, other);
-            var _ = release.completeOnTimeout(Intent.Outcome.DROPPED, 2, TimeUnit.SECONDS);
-            nodes.stop(0, 0);
+        try (var nodes = ShardsInTest.serving(folder, 1, 1, Map.of("shutdown.timeout", "60s"))) {
+            CompletableFuture<Void> stop;
+            try (var client = nodes.connect(0, 0);
+                    var other = nodes.connect(0, 0)) {
+                var release = new CompletableFuture<Intent.Outcome>();
+                var node = nodes.node(0, 0);
+                var deadline = Instant.now().plusSeconds(60);
+                node.update(VectorClock.EMPTY, deadline, _ -> release.join(), _ -> {});
+                node.flush();
+                sendScripts(client, "n", 1);
+                awaitAccepted(client, other);
+                var _ = release.completeOnTimeout(Intent.Outcome.DROPPED, 2, TimeUnit.SECONDS);
+                stop = CompletableFuture.runAsync(() -> nodes.stop(0, 0));
 
-            receiveCounts(client, 1);
+                receiveCounts(client, 1);
+            }
+            stop.join();
         }
     }
 

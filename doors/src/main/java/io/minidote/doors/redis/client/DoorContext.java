@@ -214,9 +214,11 @@ public final class DoorContext implements ScriptContext {
         var channels = List.copyOf(connections.values());
         connections.forEach((connection, channel) -> {
             channel.eventLoop().execute(connection::finish);
-            var _ =
-                    channel.eventLoop()
-                            .schedule(connection::dropUntaken, patience, TimeUnit.NANOSECONDS);
+            for (var delay : List.of(patience, forScripts + patience)) {
+                var _ =
+                        channel.eventLoop()
+                                .schedule(connection::dropUntaken, delay, TimeUnit.NANOSECONDS);
+            }
         });
         channels.forEach(channel -> {
             if (!channel.closeFuture()
