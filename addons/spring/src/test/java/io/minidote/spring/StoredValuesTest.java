@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -86,6 +87,27 @@ class StoredValuesTest {
                 values -> {
                     samples.forEach(sample -> assertThat(copy(values, sample)).isEqualTo(sample));
                     assertThat(((Basket) copy(values, basket)).items).containsExactly(item);
+                });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tools.jackson", "com.fasterxml.jackson.databind"})
+    void anOptionalStaysAnOptional(String lacking) {
+        var samples =
+                List.of(
+                        Optional.empty(),
+                        Optional.of("tea"),
+                        Optional.of(1L),
+                        Optional.of(List.of(new Item("tea", Size.SMALL, List.of()))),
+                        Optional.of(Optional.empty()),
+                        Optional.of(Optional.of(Size.SMALL)),
+                        Map.of(Optional.of(1L), 1, Optional.empty(), 2));
+        withValues(
+                lacking,
+                values -> {
+                    samples.forEach(sample -> assertThat(copy(values, sample)).isEqualTo(sample));
+                    var deep = Bytes.of("{\"value\":1,\"optionals\":2000000000}");
+                    assertThat(values.decode(deep, "a value")).isEmpty();
                 });
     }
 

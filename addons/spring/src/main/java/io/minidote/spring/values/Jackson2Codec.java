@@ -70,7 +70,7 @@ final class Jackson2Codec extends TypedJson {
 
     @Override
     public byte[] encode(Object value) throws IOException {
-        return mapper.writeValueAsBytes(new Holder(value));
+        return mapper.writeValueAsBytes(Holder.of(value));
     }
 
     @Override

@@ -72,7 +72,7 @@ final class Jackson3Codec extends TypedJson {
 
     @Override
     public byte[] encode(Object value) {
-        return mapper.writeValueAsBytes(new Holder(value));
+        return mapper.writeValueAsBytes(Holder.of(value));
     }
 
     @Override

@@ -2,16 +2,52 @@ package io.minidote.spring.values;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.minidote.api.Codec;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// JSON with the names of the classes: the rules that both generations of Jackson share.
 abstract class TypedJson implements Codec<Object> {
 
     /// Gives a value the declared type `Object`, so that Jackson writes the name of its class.
-    record Holder(Object value) {}
+    ///
+    /// @param optionals the number of `Optional`s around the value, which Jackson would drop; null
+    ///   for none
+    record Holder(
+            @Nullable Object value,
+            @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Integer optionals) {
+
+        private static final int MOST_OPTIONALS = 16;
+
+        static Holder of(Object whole) {
+            Object value = whole;
+            var optionals = 0;
+            while (value instanceof Optional<?> optional) {
+                value = optional.orElse(null);
+                optionals++;
+            }
+            return new Holder(value, optionals == 0 ? null : optionals);
+        }
+
+        Object whole() throws IOException {
+            var count = optionals == null ? 0 : optionals;
+            if (count > MOST_OPTIONALS) {
+                throw new IOException("it has more than " + MOST_OPTIONALS + " nested Optionals");
+            }
+            var whole = value;
+            for (var i = 0; i < count; i++) {
+                whole = Optional.ofNullable(whole);
+            }
+            if (whole == null) {
+                throw new IOException("it has no value");
+            }
+            return whole;
+        }
+    }
 
     private static final Pattern BETWEEN_CLASSES = Pattern.compile("[<>,]");
 
@@ -34,7 +70,7 @@ abstract class TypedJson implements Codec<Object> {
                 break;
             }
         }
-        return read(bytes).value();
+        return read(bytes).whole();
     }
 
     /// Earlier releases of Jackson check only `HashMap` in the name `HashMap<Key, Value>`, and then
