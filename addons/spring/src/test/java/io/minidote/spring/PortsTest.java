@@ -61,6 +61,50 @@ class PortsTest {
     }
 
     @Test
+    void bothPortsAreLocalAndApplyTheRightsOfUsers() {
+        Programs.inMemory(
+                        "minidote.redis.port=0",
+                        "minidote.http.port=0",
+                        "minidote.redis.password=secret")
+                .run(context -> {
+                    var redis = context.getBean(MinidotePorts.class).redis().orElseThrow();
+                    var http = context.getBean(MinidotePorts.class).http().orElseThrow();
+                    assertThat(redis.getAddress().isLoopbackAddress()).isTrue();
+                    assertThat(http.getAddress().isLoopbackAddress()).isTrue();
+                    var creation =
+                            "AUTH secret\r\nACL SETUSER ada on >pw ~shop:* +@read\r\nQUIT\r\n";
+                    assertThat(send(redis, creation)).isEqualTo("+OK\r\n".repeat(3));
+
+                    var commands = "AUTH ada pw\r\nGET shop:a\r\nGET b\r\nSET shop:a 1\r\nQUIT\r\n";
+                    assertThat(send(redis, commands).lines().map(line -> line.split(" ", 2)[0]))
+                            .containsExactly("+OK", "$-1", "-NOPERM", "-NOPERM", "+OK");
+                    assertThat(access(http, "ada:pw", "shop:a", "")).startsWith("HTTP/1.1 200");
+                    assertThat(access(http, "ada:no", "shop:a", "")).startsWith("HTTP/1.1 401");
+                    assertThat(access(http, "ada:pw", "b", "")).startsWith("HTTP/1.1 403");
+                    assertThat(access(http, "ada:pw", "shop:a", "{\"assign\":\"1\"}"))
+                            .startsWith("HTTP/1.1 403");
+                });
+    }
+
+    /// Reads a string, or updates it if there is a body.
+    private static String access(InetSocketAddress http, String login, String key, String body)
+            throws IOException {
+        return send(
+                http,
+                String.join(
+                        "\r\n",
+                        "%s /v1/objects/0/string/%s HTTP/1.1"
+                                .formatted(body.isEmpty() ? "GET" : "POST", key),
+                        "Host: localhost",
+                        "Connection: close",
+                        "Authorization: Basic "
+                                + Base64.getEncoder().encodeToString(login.getBytes(UTF_8)),
+                        "Content-Length: " + body.length(),
+                        "",
+                        body));
+    }
+
+    @Test
     void aPortInUseStopsTheProgram() throws IOException {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Programs.inMemory("minidote.redis.port=0", "minidote.http.port=" + taken.getLocalPort())
