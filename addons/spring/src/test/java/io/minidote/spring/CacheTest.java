@@ -255,6 +255,27 @@ class CacheTest {
     }
 
     @Test
+    void aFullNodeCanClearACache() {
+        atBothSites((sites, kiel, oslo) -> {
+            products(kiel).put("milk", "old");
+            sites.cut();
+            products(oslo).put("tea", "concurrent");
+            var eviction = sites.kiel().node().eviction();
+            eviction.lowerLimit(1);
+            products(kiel).clear();
+            assertThat(sites.kiel().keys("spring-cache:products", "")).isEmpty();
+
+            sites.heal();
+            assertThat(products(kiel).get("tea")).isNull();
+            eviction.lowerLimit(0);
+            products(kiel).put("rice", "new");
+            sites.settle();
+            assertThat(products(oslo).get("tea")).isNull();
+            assertThat(products(oslo).get("rice", String.class)).isEqualTo("new");
+        });
+    }
+
+    @Test
     void theProgramsOwnChoiceStays() {
         Programs.inMemory().run(context -> assertThat(context).doesNotHaveBean(CacheManager.class));
         caching(Programs.inMemory("spring.cache.type=simple"))

@@ -56,6 +56,9 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
     private final Duration timeToLive;
     private final KeyLocks locks = new KeyLocks();
 
+    /// Whether a full node has refused to count a clear. Until it is counted, no entry is valid.
+    private volatile boolean owesClear;
+
     MinidoteCache(String name, Minidote db, StoredValues values, Duration timeToLive) {
         super(true);
         this.name = name;
@@ -77,6 +80,9 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
     @Override
     protected @Nullable Object lookup(Object key) {
+        if (!settleClear()) {
+            return null;
+        }
         // A session records the use of the key.
         var stored =
                 db.session().read(new Key<>(bucket, CacheKeys.of(key), StringValue.TYPE)).value();
@@ -99,6 +105,7 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
     @Override
     public void put(Object key, @Nullable Object value) {
         var place = CacheKeys.of(key);
+        var _ = settleClear();
         try {
             db.update(entry(place, value, clears(db)));
         } catch (NotDone.OutOfMemory | NotDone.NoRoom full) {
@@ -228,6 +235,28 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
                     .gather(Gatherers.windowFixed(KEYS_AT_ONCE))
                     .forEach(db::update);
         }
-        db.counter(CLEARS, name).increment(1);
+        countClear();
+    }
+
+    private synchronized void countClear() {
+        try {
+            db.counter(CLEARS, name).increment(1);
+            owesClear = false;
+        } catch (NotDone.OutOfMemory | NotDone.NoRoom full) {
+            LOG.debug("a clear of the cache {} is counted later: {}", name, full.getMessage());
+            owesClear = true;
+        }
+    }
+
+    /// Tries again to count a clear, and returns whether all are counted.
+    private boolean settleClear() {
+        if (owesClear) {
+            synchronized (this) {
+                if (owesClear) {
+                    countClear();
+                }
+            }
+        }
+        return !owesClear;
     }
 }
