@@ -30,7 +30,11 @@ final class HeapFiles {
                 wanted.historyTime());
     }
 
+    /// Less data may have room for the snapshot that was refused.
     void noteWeight(long bytes) {
+        if (bytes < weight) {
+            refusedFiles = -1;
+        }
         weight = bytes;
     }
 
