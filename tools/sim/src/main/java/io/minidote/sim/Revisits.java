@@ -21,7 +21,7 @@ import java.util.Deque;
 import java.util.Optional;
 
 /// Remembers some views that a replica has published, and checks that reads of these moments give
-/// the same. Only runs with [Feature#WRONG_CLOCKS] keep the time marks of the log.
+/// the same. Only runs with a [WrongClock] keep the time marks of the log.
 final class Revisits {
 
     /// Number of views of which one is remembered.
@@ -44,7 +44,7 @@ final class Revisits {
         this.log = log;
         this.snapshots = snapshots;
         marks =
-                run.has(Feature.WRONG_CLOCKS)
+                run.has(Feature.WRONG_CLOCKS) || run.has(Feature.SKEWED_CLUSTER_TIME)
                         ? Optional.of(TimeMarks.open(disk, log.appended()))
                         : Optional.empty();
     }

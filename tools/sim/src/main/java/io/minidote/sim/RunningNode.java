@@ -108,6 +108,9 @@ final class RunningNode {
     /// The number of evicted keys that the run has counted.
     private long evicted;
 
+    /// How far the node's clock is ahead of the cluster's time, by the latest status.
+    Duration clockAhead = Duration.ZERO;
+
     private boolean wakeScheduled;
     private int ticks;
     private boolean syncScheduled;
@@ -584,6 +587,7 @@ final class RunningNode {
         if (response instanceof Response.Inspected(var status)) {
             run.tally.add(Count.EVICTED, settings.eviction().evicted() - evicted);
             evicted = settings.eviction().evicted();
+            clockAhead = status.clocks().ahead().getOrDefault(self, Duration.ZERO);
             run.tally.add(Count.PEERS_HELD_BACK, status.memory().holdsBackPeers() ? 1 : 0);
             run.tell(
                     new Event.Measured(

@@ -192,6 +192,11 @@ final class SimulatedNode {
         return clock;
     }
 
+    /// How far its clock is ahead of the time that it uses, by its latest status.
+    Duration clockAhead() {
+        return running.map(life -> life.clockAhead).orElse(Duration.ZERO);
+    }
+
     Retention retention() {
         return retention;
     }
@@ -454,6 +459,11 @@ final class SimulatedNode {
         putIn(copy);
         self = replica;
         run.tell(new Event.RolledBack(replica));
+        stayDown(micros);
+    }
+
+    /// Starts the node after this time, and ignores earlier attempts.
+    void stayDown(long micros) {
         downUntil = run.agenda.micros() + micros;
         run.agenda.in(micros, this::start);
     }

@@ -164,8 +164,8 @@ public final class Simulation {
                 promise, String.valueOf(broken), run.trace.lastSteps(), broken);
     }
 
+    /// Stops all clients but the sessions.
     private void stopClients() {
-        sessions.forEach(Session::stop);
         takers.forEach(QueueConsumer::stop);
         followers.forEach(JournalReader::stop);
         buyer.stop();
@@ -209,7 +209,7 @@ public final class Simulation {
 
     private void live() {
         chooseClients();
-        var wrongClock = new WrongClock(run, nodes, network);
+        var wrongClock = new WrongClock(run, nodes, network, sessions);
         while (events < run.setup.events(options.steps()) || wrongClock.isBusy()) {
             next();
         }
@@ -218,6 +218,10 @@ public final class Simulation {
         faultInjector.stop();
         stopClients();
         strongOperator.ifPresent(it -> it.stop(faultInjector.everyLinkWorks()));
+        while (wrongClock.isMajorityPending()) {
+            next();
+        }
+        sessions.forEach(Session::stop);
         awaitQuiet();
         tightMemory.stop();
         if (faultInjector.everyLinkWorks() && quiet() && simultaneousCommands.scaleDown()) {

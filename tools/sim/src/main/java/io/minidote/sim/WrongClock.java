@@ -1,11 +1,17 @@
 package io.minidote.sim;
 
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.checker.WrongClocksLeaveNoTrace;
 import io.minidote.sim.random.Chance;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /// Sets the clock of one node hours ahead or behind, at a start or in a cut, and corrects it later.
+///
+/// With [Feature#SKEWED_CLUSTER_TIME], all nodes but one then get the same wrong clock. They stop when
+/// the remaining node has taken their time, and return corrected after a long silence. This
+/// mostly outlasts the other faults.
 final class WrongClock {
 
     private static final long LATEST_BEGIN_MICROS = 3_000_000;
@@ -22,26 +28,44 @@ final class WrongClock {
     /// The time for updates and reads after the node is back.
     private static final long AFTERWARDS_MICROS = 700_000;
 
+    /// The time for requests at the end of a majority's silence, and again after its return.
+    private static final long REQUESTS_MICROS = 400_000;
+
     private final Run run;
     private final Nodes nodes;
     private final Network network;
+    private final List<Session> sessions;
     private final Chance chance;
+    private final Chance ofMajority;
     private boolean isBusy;
+    private boolean isMajorityPending;
+    private boolean isOneWrong;
 
-    WrongClock(Run run, Nodes nodes, Network network) {
+    WrongClock(Run run, Nodes nodes, Network network, List<Session> sessions) {
         this.run = run;
         this.nodes = nodes;
         this.network = network;
+        this.sessions = sessions;
         chance = Feature.WRONG_CLOCKS.chance(run.setup.seed());
         isBusy = run.has(Feature.WRONG_CLOCKS);
+        ofMajority = Feature.SKEWED_CLUSTER_TIME.chance(run.setup.seed());
+        isMajorityPending = run.has(Feature.SKEWED_CLUSTER_TIME);
         if (isBusy) {
             beginWhenServing();
+        }
+        if (isMajorityPending) {
+            awaitMajority();
         }
     }
 
     /// Whether the clients have to continue.
     boolean isBusy() {
         return isBusy;
+    }
+
+    /// Whether the sessions have to continue, also after the other clients and the faults.
+    boolean isMajorityPending() {
+        return isMajorityPending;
     }
 
     private void beginWhenServing() {
@@ -56,6 +80,7 @@ final class WrongClock {
     }
 
     private void begin(SimulatedNode node) {
+        isOneWrong = true;
         var isAtStart = chance.percent(85);
         var isCut = !isAtStart || chance.percent(75);
         var wrongFor = chance.between(200_000, 900_000) + (isAtStart ? 0 : SILENCE_MICROS);
@@ -87,7 +112,10 @@ final class WrongClock {
         change(node, chance.percent(40), node.clock()::correct);
         run.agenda.in(
                 wasAlone ? STEP_MICROS : REPORT_MICROS,
-                () -> run.tell(new Event.ClockHoursWrong(false)));
+                () -> {
+                    run.tell(new Event.ClockHoursWrong(false));
+                    isOneWrong = false;
+                });
     }
 
     private void change(SimulatedNode node, boolean restarts, Runnable change) {
@@ -104,5 +132,77 @@ final class WrongClock {
             network.heal(one.name(), other.name());
             network.heal(other.name(), one.name());
         }
+    }
+
+    // ---- all nodes but one ---------------------------------------------------------------------
+
+    private void awaitMajority() {
+        when(
+                () -> !isBusy && !isOneWrong,
+                Long.MAX_VALUE,
+                () -> when(this::areAllServing, LATEST_BEGIN_MICROS, this::misleadOne));
+    }
+
+    private boolean areAllServing() {
+        return nodes.stream().allMatch(node -> node.isUp() && node.hasServed());
+    }
+
+    private void misleadOne() {
+        if (nodes.size() < 3) {
+            isMajorityPending = false;
+            return;
+        }
+        var remaining = nodes.pick(ofMajority);
+        var majority = nodes.without(remaining);
+        var hours = ofMajority.between(1, 30);
+        var skew = Duration.ofHours(ofMajority.percent(60) ? hours : -hours);
+        run.tell(new Event.ClockHoursWrong(true));
+        run.tell(new Event.ClockChanged());
+        majority.forEach(node -> node.clock().setSkew(skew));
+        var misledFor = ofMajority.between(0, 400_000);
+        when(
+                () -> isMisled(remaining),
+                REPORT_MICROS,
+                () -> run.agenda.in(misledFor, () -> stop(majority, remaining)));
+    }
+
+    private static boolean isMisled(SimulatedNode node) {
+        return node.clockAhead().abs().compareTo(WrongClocksLeaveNoTrace.MARGIN) > 0;
+    }
+
+    private void stop(List<SimulatedNode> majority, SimulatedNode remaining) {
+        run.tally.add(Count.WRONG_MAJORITY_STOPPED, isMisled(remaining) ? 1 : 0);
+        for (var node : majority) {
+            if (nodes.contains(node)) {
+                node.crash(ofMajority.percent(50));
+                node.stayDown(REPORT_MICROS - ofMajority.between(0, 1_000_000));
+            }
+            node.clock().setSkew(Duration.ZERO);
+        }
+        run.tell(new Event.ClockChanged());
+        run.tell(new Event.WrongClocksStopped());
+        pauseSessions(WrongClocksLeaveNoTrace.SILENCE_MICROS);
+        run.agenda.in(
+                WrongClocksLeaveNoTrace.SILENCE_MICROS + REQUESTS_MICROS,
+                () -> pauseSessions(REPORT_MICROS - WrongClocksLeaveNoTrace.SILENCE_MICROS - REQUESTS_MICROS));
+        run.agenda.in(REPORT_MICROS, () -> run.tell(new Event.ClockHoursWrong(false)));
+        run.agenda.in(REPORT_MICROS + REQUESTS_MICROS, () -> isMajorityPending = false);
+    }
+
+    /// Continues with `next` when the condition holds, or after `limitMicros`.
+    private void when(BooleanSupplier condition, long limitMicros, Runnable next) {
+        if (limitMicros <= 0 || condition.getAsBoolean()) {
+            next.run();
+            return;
+        }
+        if (run.isCalm) {
+            pauseSessions(STEP_MICROS);
+        }
+        run.agenda.in(STEP_MICROS, () -> when(condition, limitMicros - STEP_MICROS, next));
+    }
+
+    /// Requests during the long waits would only make the run slow.
+    private void pauseSessions(long micros) {
+        sessions.forEach(session -> session.pauseUntil(run.agenda.micros() + micros));
     }
 }

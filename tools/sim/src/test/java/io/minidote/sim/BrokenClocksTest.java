@@ -5,13 +5,18 @@ import static io.minidote.sim.BrokenReplicas.checker;
 import static io.minidote.sim.BrokenReplicas.publishing;
 import static io.minidote.sim.DrawnFeaturesTest.with;
 
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.state.View;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -56,6 +61,36 @@ class BrokenClocksTest {
                                         return input;
                                     }
                                 }));
+    }
+
+    @Test
+    void theClocksOfSilentMembersKeepCounting() {
+        checker(NO_TRACE)
+                .from(8)
+                .in(with(Feature.SKEWED_CLUSTER_TIME))
+                .notices(breaking(RepeatsReports::new));
+    }
+
+    /// Receives the latest report of each peer's clock again in every step.
+    private static final class RepeatsReports extends Broken {
+        private final Map<ReplicaId, Input> reports = new TreeMap<>();
+
+        RepeatsReports(Subject real) {
+            super(real);
+        }
+
+        @Override
+        public List<Action> step(List<Input> inputs) {
+            var all = new ArrayList<>(inputs);
+            for (var input : inputs) {
+                if (input instanceof Input.Received(var envelope)
+                        && envelope.message() instanceof PeerMessage.TimeOfDay) {
+                    reports.put(envelope.from(), input);
+                }
+            }
+            all.addAll(reports.values());
+            return super.step(all);
+        }
     }
 
     @Test

@@ -224,6 +224,9 @@ public sealed interface Event {
     /// From now on replicas may use a time that is hours wrong, or none does.
     record ClockHoursWrong(boolean isWrong) implements Event {}
 
+    /// All nodes with a clock that is hours wrong have stopped. They will return corrected.
+    record WrongClocksStopped() implements Event {}
+
     /// A replica was asked for two moments by their right times.
     ///
     /// @param before the result for a time well before the run

@@ -1,11 +1,14 @@
 package io.minidote.sim.checker;
 
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.state.StrongFact;
 import io.minidote.storage.TimeTravel;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// A clock that was hours wrong changes neither timestamps nor earlier moments once it is right.
@@ -14,12 +17,28 @@ import java.util.TreeSet;
 /// moment after a view and of one before the run. A log that began by a wrong clock has no other
 /// time to compare with, so it may show data before the run. The group of strong keys may commit a
 /// transaction long after it has made it.
+///
+/// Also looked at, while the nodes with wrong clocks are down: the timestamps, the views and the
+/// status of each replica that has had no wrong report for [#SILENCE_MICROS]. A view without
+/// expiring keys may keep the time of its latest event, so it only must not be ahead.
 public final class WrongClocksLeaveNoTrace extends Checker {
 
     /// More than drift and small jumps explain.
     public static final Duration MARGIN = Duration.ofMinutes(30);
 
+    /// A peer is silent after 5 s. The rest is for the search for such peers, and a slow clock.
+    public static final long SILENCE_MICROS = 6_000_000;
+
     private final Set<String> begunWrong = new TreeSet<>();
+
+    /// The replicas that have received a wrong report since their last step. They may be frozen.
+    private final Set<ReplicaId> unread = new TreeSet<>();
+
+    /// The time of the step after each replica's latest wrong report.
+    private final Map<ReplicaId, Long> misled = new TreeMap<>();
+
+    private long micros;
+    private boolean areStopped;
     private Instant now = Instant.EPOCH;
     private boolean isWrong;
     private boolean isCorrected;
@@ -31,27 +50,59 @@ public final class WrongClocksLeaveNoTrace extends Checker {
     @Override
     public void on(Event event) {
         switch (event) {
-            case Event.Stepped stepped -> now = stepped.clock();
+            case Event.Stepped stepped -> {
+                now = stepped.clock();
+                micros = stepped.micros();
+                if (unread.remove(stepped.at())) {
+                    misled.put(stepped.at(), micros);
+                }
+            }
+            case Event.Received(var at, var envelope, _)
+                    when isWrong
+                            && envelope.message() instanceof PeerMessage.TimeOfDay report
+                            && isHoursApart(report.clock(), now) ->
+                    unread.add(at);
+            case Event.WrongClocksStopped() -> areStopped = true;
             case Event.ClockHoursWrong(var wrong) -> {
                 isWrong = wrong;
                 isCorrected = !wrong;
+                areStopped = false;
             }
             case Event.Started start when isWrong && start.recovered().isEmpty() ->
                     begunWrong.add(start.at().name());
             case Event.Appended(var at, var tagged)
-                    when isCorrected
+                    when (isCorrected || isPastSilence(at))
                             && tagged.first().replica().equals(at)
                             && !at.name().equals(StrongFact.GROUP_NAME) ->
+                    hasRightTime(tagged.first(), tagged.time().instant());
+            case Event.Published(var at, var view) when isPastSilence(at) ->
                     check(
-                            Duration.between(now, tagged.time().instant()).abs().compareTo(MARGIN)
-                                    < 0,
-                            "%s has the time %s, and it is %s",
-                            tagged.first(),
-                            tagged.time(),
+                            view.time().instant().isBefore(now.plus(MARGIN)),
+                            "the view of %s has the time %s, and it is %s",
+                            at,
+                            view.time(),
                             now);
+            case Event.Measured measured when isPastSilence(measured.at()) ->
+                    hasRightTime(
+                            "the status of " + measured.at(),
+                            now.minus(measured.status().clocks().ahead().getOrDefault(measured.at(), Duration.ZERO)));
             case Event.MomentsRead read when !isWrong -> compare(read.at(), read);
             default -> {}
         }
+    }
+
+    private static boolean isHoursApart(Instant one, Instant other) {
+        return Duration.between(one, other).abs().compareTo(MARGIN) >= 0;
+    }
+
+    private boolean isPastSilence(ReplicaId at) {
+        return areStopped
+                && !unread.contains(at)
+                && micros > misled.getOrDefault(at, micros) + SILENCE_MICROS;
+    }
+
+    private void hasRightTime(Object subject, Instant time) {
+        check(!isHoursApart(time, now), "%s has the time %s, and it is %s", subject, time, now);
     }
 
     private void compare(ReplicaId at, Event.MomentsRead read) {

@@ -18,6 +18,9 @@ public final class DriftingClock {
     /// The sum of the jumps of its time of day.
     private Duration jumped = Duration.ZERO;
 
+    /// An error of its time of day that [#correct] leaves.
+    private Duration skew = Duration.ZERO;
+
     public DriftingClock(Agenda agenda, long partsPerMillion, Duration offset) {
         this.agenda = agenda;
         this.partsPerMillion = partsPerMillion;
@@ -31,7 +34,11 @@ public final class DriftingClock {
     }
 
     public Instant timeOfDay() {
-        return now().plus(jumped);
+        return now().plus(jumped).plus(skew);
+    }
+
+    public void setSkew(Duration skew) {
+        this.skew = skew;
     }
 
     public void jump(Duration by) {
