@@ -9,8 +9,8 @@ import java.util.function.BooleanSupplier;
 
 /// Sets the clock of one node hours ahead or behind, at a start or in a cut, and corrects it later.
 ///
-/// With [Feature#SKEWED_CLUSTER_TIME], all nodes but one then get the same wrong clock. They stop when
-/// the remaining node has taken their time, and return corrected after a long silence. This
+/// With [Feature#SKEWED_CLUSTER_TIME], all nodes but one then get the same wrong clock. They stop
+/// when the remaining node has taken their time, and return corrected after a long silence. This
 /// mostly outlasts the other faults.
 final class WrongClock {
 
@@ -184,7 +184,11 @@ final class WrongClock {
         pauseSessions(WrongClocksLeaveNoTrace.SILENCE_MICROS);
         run.agenda.in(
                 WrongClocksLeaveNoTrace.SILENCE_MICROS + REQUESTS_MICROS,
-                () -> pauseSessions(REPORT_MICROS - WrongClocksLeaveNoTrace.SILENCE_MICROS - REQUESTS_MICROS));
+                () ->
+                        pauseSessions(
+                                REPORT_MICROS
+                                        - WrongClocksLeaveNoTrace.SILENCE_MICROS
+                                        - REQUESTS_MICROS));
         run.agenda.in(REPORT_MICROS, () -> run.tell(new Event.ClockHoursWrong(false)));
         run.agenda.in(REPORT_MICROS + REQUESTS_MICROS, () -> isMajorityPending = false);
     }

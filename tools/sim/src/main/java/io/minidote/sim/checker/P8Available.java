@@ -61,6 +61,10 @@ public final class P8Available extends Checker {
     /// The limit of each replica's latest check of its identity. The catch-up follows that check.
     private final Map<ReplicaId, Long> checkMicros = new HashMap<>();
 
+    /// The replicas whose latest check has ended: its limit has passed, or they have issued a
+    /// transaction.
+    private final Set<ReplicaId> checked = new HashSet<>();
+
     /// The first step of each running replica as a member.
     private final Map<ReplicaId, Long> started = new HashMap<>();
 
@@ -131,8 +135,10 @@ public final class P8Available extends Checker {
             case Event.Published(var at, _) -> holding.add(at);
             case Event.BeganDrain(var at, var limit) -> drains.put(at, limit);
             case Event.Thawed(var at, var micros) -> thawed(at, micros);
-            case Event.BeganIdentityCheck(var at, var limit) ->
-                    checkMicros.put(at, limit.toMillis() * 1_000);
+            case Event.BeganIdentityCheck(var at, var limit) -> {
+                checkMicros.put(at, limit.toMillis() * 1_000);
+                checked.remove(at);
+            }
             case Event.RolledBack(var at) -> gone(at);
             case Event.Stopped(var at) -> {
                 drains.remove(at);
@@ -141,7 +147,10 @@ public final class P8Available extends Checker {
                 pausing.remove(at);
                 cutOff.remove(at);
             }
-            case Event.Appended(_, var tagged) -> {
+            case Event.Appended(var at, var tagged) -> {
+                if (tagged.first().replica().equals(at)) {
+                    checked.add(at);
+                }
                 switch (tagged.payload()) {
                     case Transaction.Forgotten(var gone) -> gone(gone);
                     case Transaction.Joined(var joiner, _) -> goneBefore(joiner);
@@ -159,6 +168,10 @@ public final class P8Available extends Checker {
                 if (members.contains(at)) {
                     started.putIfAbsent(at, micros);
                 }
+                if (micros - started.getOrDefault(at, micros)
+                        > checkMicros.getOrDefault(at, 0L) * 11 / 10) {
+                    checked.add(at);
+                }
                 if (isCutOff) {
                     cutOff.putIfAbsent(at, micros);
                 } else {
@@ -173,7 +186,11 @@ public final class P8Available extends Checker {
     }
 
     /// The times of a replica begin again after a freeze, and it may catch up as after a start.
+    /// Only a check of its identity that the freeze has interrupted gets its time again.
     private void thawed(ReplicaId at, long micros) {
+        if (checked.contains(at)) {
+            checkMicros.remove(at);
+        }
         for (var each : waiting.getOrDefault(at, Map.of()).values()) {
             each.since = micros;
             each.lateSince = Long.MAX_VALUE;

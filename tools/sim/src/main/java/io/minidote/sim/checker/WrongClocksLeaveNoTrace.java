@@ -85,7 +85,11 @@ public final class WrongClocksLeaveNoTrace extends Checker {
             case Event.Measured measured when isPastSilence(measured.at()) ->
                     hasRightTime(
                             "the status of " + measured.at(),
-                            now.minus(measured.status().clocks().ahead().getOrDefault(measured.at(), Duration.ZERO)));
+                            now.minus(
+                                    measured.status()
+                                            .clocks()
+                                            .ahead()
+                                            .getOrDefault(measured.at(), Duration.ZERO)));
             case Event.MomentsRead read when !isWrong -> compare(read.at(), read);
             default -> {}
         }
