@@ -4,7 +4,6 @@ import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.RoomQueue;
 import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.replica.CallId;
-import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import java.util.ArrayList;
 import java.util.HashSet;
