@@ -24,6 +24,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Asked;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.membership.Release;
+import io.minidote.programs.Cases;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @InEachLayout
@@ -481,7 +483,7 @@ class SharedTransactionTest {
     /// Three sites write the same few keys concurrently. In one cluster each batch is one
     /// transaction, in the other each update.
     @ParameterizedTest
-    @ValueSource(ints = {1, 2, 3})
+    @MethodSource
     void sectionsMergeWithConcurrentUpdatesLikeTransactions(int seed) {
         var names = List.of("a", "b", "c");
         var together = Cluster.running("a", "b", "c");
@@ -517,6 +519,10 @@ class SharedTransactionTest {
             }
         }
         assertThat(together.machine("b").log.size()).isLessThan(alone.machine("b").log.size() / 4);
+    }
+
+    static List<Integer> sectionsMergeWithConcurrentUpdatesLikeTransactions() {
+        return Cases.first(1, 1, 2, 3);
     }
 
     @Test

@@ -155,7 +155,8 @@ class ClientGatewayRacesTest {
                     case Action.Append _ -> appended++;
                     case Action.Publish(var view) -> gateway.show(view, ViewChanges.NONE);
                     case Action.Reply(PendingCall to, var response) -> gateway.answer(to, response);
-                    default -> Invariant.check(action instanceof Action.Note, "%s", action);
+                    case Action.Note _, Action.MarkTime _ -> {}
+                    default -> Invariant.check(false, "%s", action);
                 }
             }
         }

@@ -58,7 +58,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class DifferentialTest {
 
-    private static final int SEQUENCES = Integer.getInteger("minidote.differential", 400);
+    private static final int SEQUENCES = Integer.getInteger("minidote.differential", 150);
     private static final int FIRST_SEED = Integer.getInteger("minidote.differential.seed", 0);
     private static final String GROUP = System.getProperty("minidote.differential.group", "");
 

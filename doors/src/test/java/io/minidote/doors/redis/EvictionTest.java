@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
+import io.minidote.programs.Cases;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /// When memory is nearly full, keys go as `maxmemory-policy` says, at all replicas.
 @Timeout(120)
@@ -82,7 +83,7 @@ class EvictionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"allkeys-lru", "allkeys-lfu", "allkeys-random"})
+    @MethodSource
     void writesGoOnAndTheDataStaysWithinItsMemory(String policy) throws IOException {
         choose(policy, a, b);
         for (var i = 0; i < 4; i++) {
@@ -93,6 +94,10 @@ class EvictionTest {
         assertThat(weight("b")).isEqualTo(weight("a"));
         assertThat(a.ask("EXISTS", "a1999", "b1999")).isNotEqualTo(":0");
         assertThat(a.ask("INFO", "stats")).containsPattern("evicted_keys:[1-9]");
+    }
+
+    static List<String> writesGoOnAndTheDataStaysWithinItsMemory() {
+        return Cases.first(1, "allkeys-lru", "allkeys-lfu", "allkeys-random");
     }
 
     @Test

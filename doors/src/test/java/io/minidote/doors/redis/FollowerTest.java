@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.budget.MemoryBudget;
 import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.protocol.Limits;
+import io.minidote.programs.Cases;
 import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
 import java.io.IOException;
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A real Redis or Valkey follows the replica `a`, while clients write at `a` and `b`.
@@ -216,7 +217,7 @@ return all
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"REDIS_6", "REDIS_SERVER", "REDIS_8", "VALKEY"})
+    @MethodSource
     void theFollowerHasTheMergedWritesOfBothReplicas(Program server) throws IOException {
         var random = new Random(server.name().hashCode());
         repeat(
@@ -237,6 +238,11 @@ return all
         }
         assertThat(redis.ask("DEBUG", "RELOAD")).isEqualTo("+OK");
         assertSameData();
+    }
+
+    static List<Program> theFollowerHasTheMergedWritesOfBothReplicas() {
+        return Cases.first(
+                1, Program.VALKEY, Program.REDIS_6, Program.REDIS_SERVER, Program.REDIS_8);
     }
 
     /// It would refuse a file with a document, and discard each transaction with a JSON command.

@@ -42,7 +42,7 @@ class CredentialsTest {
 
     @Test
     void otherKindsOfKeysAreAsGood() throws Exception {
-        Credentials.read(cluster.issue("rsa", "RSA", List.of()));
+        Credentials.read(cluster.issue("rsa", "RSA", List.of("-keysize", "2048")));
         Credentials.read(cluster.issue("ed25519", "Ed25519", List.of()));
     }
 
@@ -112,7 +112,7 @@ class CredentialsTest {
 
     @Test
     void theKeyOfAnotherIsRefused() throws Exception {
-        var rsa = cluster.issue("n4", "RSA", List.of());
+        var rsa = cluster.issue("n4", "RSA", List.of("-keysize", "2048"));
         for (var key : List.of(other.key(), rsa.key())) {
             refuses(
                     new TlsFiles(good.certificate(), key, good.ca()),

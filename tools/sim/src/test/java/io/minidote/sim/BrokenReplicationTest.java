@@ -70,7 +70,7 @@ class BrokenReplicationTest {
     @Test
     void whatOthersDoNotHaveYetCountsAsStable() {
         checker("P4 converge")
-                .from(7)
+                .from(8)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -176,7 +176,7 @@ class BrokenReplicationTest {
     @Test
     void nothingIsEverSentTwice() {
         checker("P5 deliver")
-                .from(35)
+                .from(36)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -507,6 +507,7 @@ class BrokenReplicationTest {
     @Test
     void aWipedNodeKeepsItsIdentity() {
         checker("P10 identity")
+                .from(6)
                 .notices(
                         new Subject.Maker() {
                             @Override

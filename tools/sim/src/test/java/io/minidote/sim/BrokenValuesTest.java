@@ -41,8 +41,8 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class BrokenValuesTest {
 
-    /// As if the time of all others were an hour ahead. Rarely does a silent member extend a key's
-    /// life just then.
+    /// As if the time of all others were ahead, but within `clock.max-drift`: a replica ignores
+    /// later times. Rarely does a silent member extend a key's life just then.
     @Test
     void whatHasExpiredGoesBeforeOthersSayThatItHas() {
         checker("nothing gone too early")
@@ -73,7 +73,7 @@ class BrokenValuesTest {
                                                                         HybridTime.at(
                                                                                 time.instant()
                                                                                         .plusSeconds(
-                                                                                                3_600)),
+                                                                                                30)),
                                                                         hears)))
                                                 : input;
                                     }
