@@ -219,6 +219,11 @@ public final class Replica {
         return context.state.objects();
     }
 
+    /// Whether a needed state waits for room on the disk.
+    public boolean lacksDiskForState() {
+        return context.stateFetcher.isRefused(Input.FetchFailed.Cause.DISK_FULL);
+    }
+
     /// The maximum size in the log of the transactions that wait for others.
     public long waitingBytes() {
         return context.broadcast.waitingBytes();
@@ -728,7 +733,7 @@ public final class Replica {
                         context.donor.bytes(),
                         context.stateFetcher.failures(),
                         context.stateFetcher.failure(),
-                        context.stateFetcher.isRefused(Input.FetchFailed.Cause.DISK_FULL)),
+                        lacksDiskForState()),
                 comparisonHandler.status(),
                 new Status.Lost(context.lostWrites.count(), context.lostWrites.latest()),
                 context.copies.status(),

@@ -10,6 +10,7 @@ import io.minidote.codec.PeerCodec;
 import io.minidote.consensus.Group;
 import io.minidote.link.Priority;
 import io.minidote.replica.Input;
+import io.minidote.replica.Status;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,6 +38,7 @@ final class GroupHost implements Group.Host {
     private String logged = "";
     private boolean leads;
     private boolean isHandingOver;
+    private boolean lacksDiskForState;
 
     /// By the names of the members.
     private final Map<String, Long> waitsUntil = new HashMap<>(); // never iterated
@@ -86,10 +88,16 @@ final class GroupHost implements Group.Host {
                 && (leads || millis() >= collectsUntil || awaitsEntries(node.storage.replica()));
     }
 
+    void inspected(Status seen) {
+        lacksDiskForState = seen.states().lacksDisk();
+    }
+
     /// Runs the timers. A node should not lead while it stops, or if it can't run the commands of
-    /// other nodes.
+    /// other nodes. These wait for the updates of their nodes, so a leader must be able to catch
+    /// up.
     void tick() throws IOException {
-        group.mayLead(!node.isClosing() && node.gateway.evaluation.isPresent());
+        group.mayLead(
+                !node.isClosing() && node.gateway.evaluation.isPresent() && !lacksDiskForState);
         group.tick();
     }
 

@@ -340,6 +340,7 @@ final class Turns {
 
     private void inspected(Status seen) {
         memory.inspected(seen);
+        node.strong.inspected(seen);
         seen.states().fetching().ifPresent(this::checkDonor);
         node.link.ifPresent(link -> pacing.noteDistance(shortestRoundTrip(link.status())));
         node.writer.noteMemory(seen.memory().used());

@@ -111,6 +111,7 @@ final class NodeGroup implements Group.Host {
     }
 
     void tick() {
+        library.mayLead(!life.lacksDiskForState());
         try {
             library.tick();
         } catch (IOException failed) {

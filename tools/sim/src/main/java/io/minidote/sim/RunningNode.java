@@ -637,6 +637,10 @@ final class RunningNode {
         answered.asker().answered(response);
     }
 
+    boolean lacksDiskForState() {
+        return subject.lacksDiskForState();
+    }
+
     boolean awaitsMerge() {
         return subject.awaitsMerge();
     }

@@ -240,6 +240,10 @@ final class SimulatedNode {
         return running.flatMap(life -> life.door);
     }
 
+    boolean lacksDiskForState() {
+        return running.filter(RunningNode::lacksDiskForState).isPresent();
+    }
+
     boolean awaitsMerge() {
         return running.filter(RunningNode::awaitsMerge).isPresent();
     }

@@ -123,7 +123,8 @@ final class StrongOperator {
                             Asker.NOBODY);
                 }
             }
-        } else if ((!awaitsMerge() && ++rounds == PATIENCE) || needsRestart(node, members)) {
+        } else if ((!awaitsMerge() && !onlyAwaitsDisk() && ++rounds == PATIENCE)
+                || needsRestart(node, members)) {
             node.published().strong().group().ifPresent(group -> run.tell(stuck(group, members)));
             rounds = 0;
             restart(node);
@@ -142,6 +143,13 @@ final class StrongOperator {
                 && run.has(Feature.MERGES_IN_PLACE)
                 && nodes.stream()
                         .anyMatch(node -> !answered.contains(node.self()) && node.awaitsMerge());
+    }
+
+    /// A node replies only when it has caught up, and rests after a state that its disk had no room
+    /// for. All other nodes must have their answers.
+    private boolean onlyAwaitsDisk() {
+        return nodes.stream()
+                .allMatch(node -> answered.contains(node.self()) || node.lacksDiskForState());
     }
 
     /// In a chain a member can't know the data of all others, so it may have no advice.

@@ -43,6 +43,11 @@ public interface Subject {
         return false;
     }
 
+    /// Whether a needed state waits for room on the disk.
+    default boolean lacksDiskForState() {
+        return false;
+    }
+
     /// Makes simulated replicas and the objects below them.
     interface Maker {
         Subject make(ReplicaId self, Settings settings, SavedState saved);
@@ -109,6 +114,11 @@ public interface Subject {
             @Override
             public long waitingBytes() {
                 return replica.waitingBytes();
+            }
+
+            @Override
+            public boolean lacksDiskForState() {
+                return replica.lacksDiskForState();
             }
 
             @Override

@@ -68,6 +68,11 @@ final class BrokenReplicas {
             return real.awaitsMerge();
         }
 
+        @Override
+        public boolean lacksDiskForState() {
+            return real.lacksDiskForState();
+        }
+
         /// More steps of the real replica in the middle of one.
         final List<Action> stepAgain(Input... inputs) {
             return real.step(List.of(inputs));
