@@ -9,6 +9,7 @@ import io.minidote.local.Folders;
 import io.minidote.local.NodeProcess;
 import io.minidote.programs.Cases;
 import io.minidote.programs.Child;
+import io.minidote.programs.OnlyLong;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -113,6 +114,7 @@ class PeerBudgetTest extends BudgetScenario {
     }
 
     @Test
+    @OnlyLong
     void aCrashDuringAMergeInPlaceLosesNoWrite() throws Exception {
         write(140, "a".repeat(600_000), 2);
         var peer = joinedPeer();

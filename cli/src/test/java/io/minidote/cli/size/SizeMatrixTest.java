@@ -124,6 +124,7 @@ class SizeMatrixTest {
 
     @Test
     @DisabledIfSystemProperty(named = CELLS, matches = ".+")
+    @OnlyLong
     void backupReplacesTheDataOfAFullNode() throws Exception {
         var name = System.getProperty("minidote.shape", "string/tiny/1500/expiring");
         var full = new FullNode(Files.createTempDirectory(folder, "shape"), SmallNode.Size.FULL);
