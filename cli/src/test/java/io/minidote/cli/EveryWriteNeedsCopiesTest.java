@@ -79,7 +79,7 @@ class EveryWriteNeedsCopiesTest {
 
     private static final Set<String> READING_METHODS =
             words(
-                    "value values size contains elements sum rights count get getAll entries reader"
+                    "exists value values size contains elements sum rights count get getAll entries reader"
                             + " enabled text expires score scores rank read lifetime growOnlySet growOnlyMap");
 
     @TempDir private static Path folder;
@@ -235,12 +235,15 @@ class EveryWriteNeedsCopiesTest {
         var database = Minidote.over(node.server().node());
         var refused = 0;
         for (var handle : Database.class.getMethods()) {
-            if (!List.of(handle.getParameterTypes()).equals(List.of(String.class, String.class))) {
+            if (!List.of(handle.getParameterTypes()).equals(List.of(String.class, String.class))
+                    || handle.getName().equals("keys")) {
                 continue;
             }
             for (var method : handle.getReturnType().getDeclaredMethods()) {
                 if (Modifier.isPublic(method.getModifiers())
-                        && !READING_METHODS.contains(method.getName())) {
+                        && !READING_METHODS.contains(method.getName())
+                        // A typed view calls the methods of its handle.
+                        && !method.getName().equals("as")) {
                     try (var transaction = database.transaction()) {
                         for (var at : List.of(database, database.session(), transaction)) {
                             var failure =
