@@ -113,9 +113,7 @@ public sealed interface PeerMessage {
 
     /// Requests a [Delivered] at once whenever the receiver has more of `clock` on disk: a client
     /// of the sender waits for it. Format level 4.
-    record AskForReport(VectorClock clock) implements PeerMessage {
-        public static final int LEVEL = 4;
-    }
+    record AskForReport(VectorClock clock) implements PeerMessage {}
 
     /// Upper bounds of the updates that silent replicas can have. Sent to the reachable members
     /// while others are silent, and to a returning member before it gets any update.
@@ -175,10 +173,7 @@ public sealed interface PeerMessage {
     }
 
     /// A donor's report about a transfer.
-    sealed interface OfTransfer extends PeerMessage {
-        /// The format level of these messages.
-        int LEVEL = 5;
-    }
+    sealed interface OfTransfer extends PeerMessage {}
 
     /// The donor is working on a transfer. Sent at its beginning, and for each repeated request.
     ///
@@ -262,10 +257,7 @@ public sealed interface PeerMessage {
     record Accused() implements PeerMessage {}
 
     /// A message for the sake of clients that change nodes.
-    sealed interface OfFailover extends PeerMessage {
-        /// The format level of these messages, except those about reach.
-        int LEVEL = 4;
-    }
+    sealed interface OfFailover extends PeerMessage {}
 
     /// Requests a [ShownClock].
     record AskForClock(long round) implements OfFailover {}
@@ -278,9 +270,7 @@ public sealed interface PeerMessage {
     record Ready(boolean isReady) implements OfFailover {}
 
     /// A message by which members take turns to pause for a merge in place.
-    sealed interface OfPause extends PeerMessage {
-        int LEVEL = 5;
-    }
+    sealed interface OfPause extends PeerMessage {}
 
     /// Requests a [MayPause]. Repeated until that arrives.
     record AskToPause(long round) implements OfPause {}
@@ -292,7 +282,6 @@ public sealed interface PeerMessage {
     ///
     /// @param route begins with the stopping replica, and names no replica twice
     record AskForReach(List<ReplicaId> route) implements OfFailover {
-        public static final int LEVEL = 5;
 
         public AskForReach {
             route = List.copyOf(route);
@@ -331,9 +320,7 @@ public sealed interface PeerMessage {
     /// each healthy member answers. Format level 4.
     ///
     /// @param redisAddress `host:port` of the sender's Redis port; empty if it has none
-    record Health(boolean isHealthy, String redisAddress) implements PeerMessage {
-        public static final int LEVEL = 4;
-    }
+    record Health(boolean isHealthy, String redisAddress) implements PeerMessage {}
 
     /// The refusal of an [AskToJoin]. The receiver asks again later.
     record Refused(String why) implements PeerMessage {}

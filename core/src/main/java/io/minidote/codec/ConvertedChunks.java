@@ -4,8 +4,8 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Crdt;
 import io.minidote.state.Objects;
 
-/// Writes the chunks that releases below [SavedCodec#IMAGE_LEVEL] read. An object lies in one
-/// chunk, whose beginning goes to the sink in pieces.
+/// Writes the chunks that releases below [io.minidote.base.Capability#IMAGES] read. An object lies
+/// in one chunk, whose beginning goes to the sink in pieces.
 final class ConvertedChunks {
     private final int chunkBytes;
     private final SavedCodec.Sink sink;

@@ -1,6 +1,7 @@
 package io.minidote.codec;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import java.util.ArrayList;
@@ -14,9 +15,6 @@ import java.util.Optional;
 /// The first chunk has a fixed length, so that it can be written last. Objects follow, of which a
 /// later one replaces an earlier one. An empty chunk separates them from the answers.
 public final class DraftCodec {
-
-    /// The format level from which on all members can start from such a state.
-    public static final int LEVEL = 2;
 
     static final int VERSION = 5;
 
@@ -35,7 +33,7 @@ public final class DraftCodec {
     /// @param level the format level that is in use
     public static void objects(
             List<Objects.Entry<?, ?, ?>> objects, int level, SavedCodec.Sink sink) {
-        if (level >= SavedCodec.IMAGE_LEVEL) {
+        if (Capability.IMAGES.isIn(level)) {
             var images = new ImageChunks(SavedCodec.CHUNK_BYTES, sink);
             objects.forEach(object -> images.write(object));
             images.flush();

@@ -2,6 +2,7 @@ package io.minidote.codec;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.base.Invariant;
 import io.minidote.base.SharedBytes;
@@ -36,11 +37,9 @@ import java.util.function.Predicate;
 /// Encodes a replica's saved state as chunks: one with the general data, then the answers to
 /// requests, then the objects.
 ///
-/// From [#IMAGE_LEVEL] on, objects are saved [as they lie in memory][ImageChunks]. Below it they
-/// are converted to the states that earlier releases read, and each lies in one chunk.
+/// From [Capability#IMAGES] on, objects are saved [as they lie in memory][ImageChunks]. Below it
+/// they are converted to the states that earlier releases read, and each lies in one chunk.
 public final class SavedCodec {
-
-    public static final int IMAGE_LEVEL = 5;
 
     private static final int VERSION = 4;
     private static final int IMAGE_VERSION = 6;
@@ -66,7 +65,7 @@ public final class SavedCodec {
 
     /// @param chunkBytes size at which a chunk ends
     public static void write(SavedState saved, int chunkBytes, Sink sink) {
-        if (saved.view().level() < IMAGE_LEVEL) {
+        if (!Capability.IMAGES.isIn(saved.view().level())) {
             writeConverted(saved, chunkBytes, sink);
             return;
         }

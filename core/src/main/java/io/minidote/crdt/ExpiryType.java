@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.HybridTime;
@@ -217,11 +218,13 @@ final class ExpiryType extends DeclaredType<Expiry, Operation, Operation> {
                         || effect instanceof Operation.Persist
                         || effect instanceof Operation.Reset
                 ? 0
-                : 1;
+                : Capability.EXTENDED_DATA.level();
     }
 
     @Override
     public int stateLevel(Expiry state) {
-        return state.lives().anyMatch(entry -> entry.value().isTimed()) ? 1 : 0;
+        return state.lives().anyMatch(entry -> entry.value().isTimed())
+                ? Capability.EXTENDED_DATA.level()
+                : 0;
     }
 }

@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -21,8 +22,6 @@ import java.util.function.Predicate;
 /// it replaces the values anyway.
 public final class FieldAssignments {
 
-    static final int LEVEL = 2;
-
     private static final Comparator<Map.Entry<Bytes, Bytes>> BY_NAME =
             (one, other) -> one.getKey().compareTo(other.getKey());
 
@@ -33,7 +32,7 @@ public final class FieldAssignments {
         if (strings.size() == 1) {
             return List.of(single(strings.getFirst()));
         }
-        return level < LEVEL || strings.isEmpty()
+        return !Capability.FIELD_ASSIGNMENTS.isIn(level) || strings.isEmpty()
                 ? strings.stream().map(FieldAssignments::single).toList()
                 : List.of(new Operation.Assign(strings));
     }

@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalWriter;
@@ -34,7 +35,7 @@ public record JsonDocument(Content content, Shortening shortening)
         implements Crdt<JsonDocument, JsonOperation, JsonEffect> {
 
     /// The format level of the type. See also [Content#EXTENDED].
-    public static final int LEVEL = 3;
+    public static final int LEVEL = Capability.DOCUMENTS.level();
 
     public static final JsonDocument EMPTY = new JsonDocument(Content.EMPTY, Shortening.NONE);
 

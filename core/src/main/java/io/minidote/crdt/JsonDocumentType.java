@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Iterators;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -27,7 +28,7 @@ final class JsonDocumentType extends DeclaredType<JsonDocument, JsonOperation, J
     JsonDocumentType() {
         super(
                 "json",
-                JsonDocument.LEVEL,
+                Capability.DOCUMENTS.level(),
                 JsonDocument.EMPTY,
                 new Pieces<>(
                         (document, sink) -> JsonPieces.write(document.root(), sink),

@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.NullCheck;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
@@ -74,7 +75,7 @@ public record RecursiveResetMap(Fields fields)
 
         /// A reset that leaves no times to live to concurrent updates, and so need not name them.
         record ResetWithLives() implements Operation {
-            public static final int LEVEL = 5;
+            public static final int LEVEL = Capability.RESETS_WITH_LIVES.level();
         }
 
         /// Removes the strings in fields, and wins over concurrent updates of them: see
@@ -340,7 +341,9 @@ public record RecursiveResetMap(Fields fields)
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self, int level) {
         var removal = operation instanceof Operation.Leave leave ? leave.removal() : operation;
-        if (!(removal instanceof Operation.Reset) || level < 2 || size() <= MOST_NAMED) {
+        if (!(removal instanceof Operation.Reset)
+                || !Capability.SHORT_REMOVALS.isIn(level)
+                || size() <= MOST_NAMED) {
             return prepare(operation, self);
         }
         var resets = new FieldResets(fields).prepareClear(self);
@@ -353,7 +356,7 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public boolean scansToReset(int level) {
-        return level < 2 || fields.objects().resets().needsNames();
+        return !Capability.SHORT_REMOVALS.isIn(level) || fields.objects().resets().needsNames();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
@@ -64,9 +65,9 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     public int effectLevel(Effect effect) {
         return switch (effect) {
             case Effect.Update(var update) -> Fields.level(update);
-            case Effect.Assign _ -> FieldAssignments.LEVEL;
-            case Effect.Clear _ -> 2;
-            case Effect.ClearWithLives _ -> Operation.ResetWithLives.LEVEL;
+            case Effect.Assign _ -> Capability.FIELD_ASSIGNMENTS.level();
+            case Effect.Clear _ -> Capability.SHORT_REMOVALS.level();
+            case Effect.ClearWithLives _ -> Capability.RESETS_WITH_LIVES.level();
             case Effect.Remove(var resets) ->
                     resets.stream().mapToInt(Fields::level).max().orElse(0);
         };

@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.NullCheck;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
@@ -349,7 +350,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     private Prepared<Effect> retain(NavigableSet<Bytes> kept, int level) {
-        if (level < ScoredSetType.RETAIN_LEVEL || kept.size() >= size()) {
+        if (!Capability.SHORT_REMOVALS.isIn(level) || kept.size() >= size()) {
             var gone = new ArrayList<Bytes>();
             ranking().forEach(each -> gone.add(each.member()));
             gone.removeIf(kept::contains);

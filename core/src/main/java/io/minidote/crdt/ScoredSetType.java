@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Iterators;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -44,8 +45,6 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     private static final int RESET = 4;
     private static final int ADD_IF = 5;
     private static final int RETAIN = 6;
-
-    static final int RETAIN_LEVEL = 2;
 
     /// Prefix of a score that was given under a condition; the number of the condition is added to
     /// it. These bits are a NaN, and no score is a NaN.
@@ -189,8 +188,8 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     @Override
     public int effectLevel(Effect effect) {
         return effect instanceof Effect.Retain
-                ? RETAIN_LEVEL
-                : effect instanceof Effect.AddIf ? 1 : 0;
+                ? Capability.SHORT_REMOVALS.level()
+                : effect instanceof Effect.AddIf ? Capability.EXTENDED_DATA.level() : 0;
     }
 
     @Override
@@ -203,7 +202,7 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
                                         .assigned()
                                         .anyMatch(entry ->
                                                 entry.value().value() instanceof Conditional));
-        return earlier[0] ? 0 : 1;
+        return earlier[0] ? 0 : Capability.EXTENDED_DATA.level();
     }
 
     @Override

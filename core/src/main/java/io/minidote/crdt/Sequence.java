@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.NullCheck;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -252,7 +253,7 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
 
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self, int level) {
-        var hasRanges = level >= SequenceType.RANGES_LEVEL;
+        var hasRanges = Capability.SHORT_REMOVALS.isIn(level);
         return switch (operation) {
             case Operation.Insert(var index, var elements) -> {
                 var at = index < 0 ? size() + 1 + index : index;

@@ -7,6 +7,7 @@ import static io.minidote.crdt.sequence.RunCodec.readHook;
 import static io.minidote.crdt.sequence.RunCodec.writeHook;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.Sequence.Effect;
@@ -40,9 +41,6 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
     private static final int MOVE_RIGHT = 9;
     private static final int DELETE_RANGES = 10;
     private static final int CLEAR = 11;
-
-    /// The format level that has the last two effects.
-    static final int RANGES_LEVEL = 2;
 
     private static final int LONGEST_KEPT = 2_048;
 
@@ -192,7 +190,7 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
     @Override
     public int effectLevel(Effect effect) {
         return effect instanceof Effect.DeleteRanges || effect instanceof Effect.Clear
-                ? RANGES_LEVEL
+                ? Capability.SHORT_REMOVALS.level()
                 : 0;
     }
 

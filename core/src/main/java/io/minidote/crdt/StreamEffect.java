@@ -50,9 +50,8 @@ public sealed interface StreamEffect {
     record CreateConsumer(Bytes group, Bytes consumer) implements OfGroup {}
 
     /// See [StreamOperation.RestoreConsumer].
-    record RestoreConsumer(Bytes group, Bytes consumer, long seen, long active) implements OfGroup {
-        static final int LEVEL = 4;
-    }
+    record RestoreConsumer(Bytes group, Bytes consumer, long seen, long active)
+            implements OfGroup {}
 
     record DeleteConsumer(Bytes group, Bytes consumer) implements OfGroup {}
 

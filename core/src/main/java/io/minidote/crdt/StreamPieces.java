@@ -4,6 +4,7 @@ import static io.minidote.crdt.Pieces.natural;
 import static io.minidote.crdt.Pieces.number;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Iterators;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Pieces.Verb;
@@ -91,7 +92,7 @@ final class StreamPieces {
                     var times =
                             new StreamOperation.RestoreConsumer(
                                     name, consumer, group.seen(consumer), active);
-                    if (sink.level() < StreamEffect.RestoreConsumer.LEVEL || !sink.offer(times)) {
+                    if (!Capability.CONSUMER_TIMES.isIn(sink.level()) || !sink.offer(times)) {
                         sink.add(Verb.CLAIM, List.of(name, consumer, Bytes.of(active)));
                     }
                 });

@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
@@ -212,7 +213,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     @Override
     public int effectLevel(StreamEffect effect) {
         return effect instanceof StreamEffect.RestoreConsumer
-                ? StreamEffect.RestoreConsumer.LEVEL
+                ? Capability.CONSUMER_TIMES.level()
                 : super.effectLevel(effect);
     }
 

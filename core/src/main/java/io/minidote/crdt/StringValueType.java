@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.StringValue.Effect;
@@ -224,7 +225,7 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
                     case Effect.Increment _ -> true;
                     case Effect.IncrementDecimal _ -> false;
                 };
-        return isEarlier ? 0 : 1;
+        return isEarlier ? 0 : Capability.EXTENDED_DATA.level();
     }
 
     private static boolean areWhole(List<OriginTotals.Seen> seen) {
@@ -237,7 +238,7 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
                         && state.edits().areWhole()
                         && state.edits().furthest() <= Edit.EARLIER_LONGEST
                 ? 0
-                : 1;
+                : Capability.EXTENDED_DATA.level();
     }
 
     /// Strings of any length are kept as bytes, because these cost little to copy. A long string

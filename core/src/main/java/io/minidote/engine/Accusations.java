@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
@@ -146,7 +147,7 @@ final class Accusations {
     }
 
     private List<ReplicaId> witnesses() {
-        if (context.settings.release().level() < Faults.LEVEL) {
+        if (!Capability.FAULT_REPORTS.isIn(context.settings.release().level())) {
             return List.of(); // the earlier releases obey at once
         }
         var witnesses = new ArrayList<>(context.membership().remaining());

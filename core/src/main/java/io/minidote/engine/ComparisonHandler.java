@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.ComparisonMessage;
 import io.minidote.broadcast.Envelope;
@@ -45,8 +46,6 @@ import org.jspecify.annotations.Nullable;
 /// if they get no request. A member that is told that it is contradicted compares again itself, so
 /// false findings don't last.
 final class ComparisonHandler implements Comparison.Host, Respondent.Host {
-    /// The format level of the messages.
-    private static final int LEVEL = 2;
 
     /// In intervals between retries: the time for which a view is held without a request, and after
     /// which differences are reported again.
@@ -112,7 +111,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
         if (context.membership().remaining().size() == 1) {
             return Optional.of("there is no other member to compare with");
         }
-        return published().level() < LEVEL
+        return !Capability.COMPARISONS.isIn(published().level())
                 ? Optional.of("members compare their data once all of them run this release")
                 : Optional.empty();
     }

@@ -1,11 +1,11 @@
 package io.minidote.engine;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.codec.DraftCodec;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.Evictor;
@@ -229,7 +229,7 @@ final class MergeHandler {
     }
 
     private boolean mayDraft() {
-        return context.isReadable() && context.state.level() >= DraftCodec.LEVEL;
+        return context.isReadable() && Capability.DRAFTS.isIn(context.state.level());
     }
 
     void drafted(long slice) {
@@ -312,7 +312,7 @@ final class MergeHandler {
         var tooMuch = current.merge.finish(evictor.limitOfMerge());
         if (tooMuch.isEmpty()
                 && context.delivered().isEmpty()
-                && context.state.level() >= DraftCodec.LEVEL
+                && Capability.DRAFTS.isIn(context.state.level())
                 && context.state.answers().size() == view.answers().size()) {
             context.stateFetcher.keepFile();
         }

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
@@ -64,7 +65,7 @@ final class PauseTurns {
         return context.membership().remaining().stream()
                 .filter(member ->
                         connected.contains(member.name())
-                                && context.accepts(member, PeerMessage.OfPause.LEVEL)
+                                && context.accepts(member, Capability.PAUSE_TURNS)
                                 && !agreed.contains(member.name()))
                 .toList();
     }

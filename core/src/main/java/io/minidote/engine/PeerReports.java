@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
@@ -146,7 +147,8 @@ final class PeerReports {
                 .filter(member -> member.name().equals(peer))
                 .forEach(member -> {
                     var runs = view.read(RunHistory.key(member)).value();
-                    if (runs.length() > 0 || context.settings.release().level() >= 5) {
+                    if (runs.length() > 0
+                            || Capability.EMPTY_RUNS.isIn(context.settings.release().level())) {
                         context.send(
                                 peer,
                                 new PeerMessage.RunsKnown(member, view.clock().get(member), runs));

@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import static java.util.Objects.requireNonNull;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -46,7 +47,7 @@ final class PromptReports {
         context.antiEntropy()
                 .forEachReporting(peer -> {
                     if (context.antiEntropy().isConnected(peer)
-                            && context.accepts(peer, PeerMessage.AskForReport.LEVEL)) {
+                            && context.accepts(peer, Capability.PROMPT_REPORTS)) {
                         context.send(peer.name(), question);
                     }
                 });

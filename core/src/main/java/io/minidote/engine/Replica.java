@@ -32,6 +32,7 @@ import io.minidote.watch.ViewChanges;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// A replica as a function: [Input]s in, a list of [Action]s out.
@@ -702,6 +703,7 @@ public final class Replica {
                 context.stability.stable(),
                 context.hybridClock.last(),
                 context.antiEntropy().peers(),
+                new TreeMap<>(),
                 context.broadcast.waiting(),
                 context.broadcast.waitingBytes(),
                 clientRequests.waiting() + acknowledgements.waiting(),

@@ -1,12 +1,12 @@
 package io.minidote.engine;
 
+import io.minidote.base.Capability;
 import io.minidote.crdt.Key;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
 import io.minidote.state.StrongFact;
-import io.minidote.state.StrongKeys;
 import io.minidote.state.StrongRule;
 import io.minidote.strong.Rules;
 import io.minidote.transaction.Effect;
@@ -85,8 +85,8 @@ final class RuleChanges {
         var upgrade = context.state.upgrade();
         var earlier =
                 upgrade.members().stream()
-                        .filter(_ -> context.state.level() < StrongKeys.LEVEL)
-                        .filter(member -> upgrade.requiredBy(member) < StrongKeys.LEVEL)
+                        .filter(_ -> !Capability.STRONG_KEYS.isIn(context.state.level()))
+                        .filter(member -> !Capability.STRONG_KEYS.isIn(upgrade.requiredBy(member)))
                         .toList();
         var obstacle = "this node to serve writes";
         if (!earlier.isEmpty()) {
@@ -124,7 +124,7 @@ final class RuleChanges {
         if (!context.serves() || context.leave.isPresent()) {
             return new Response.Loading(context.progress());
         }
-        if (context.state.level() < StrongKeys.LEVEL) {
+        if (!Capability.STRONG_KEYS.isIn(context.state.level())) {
             return new Response.Refused(writer.notYet());
         }
         var keys = context.state.strong();

@@ -1,6 +1,7 @@
 package io.minidote.execution;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
@@ -43,6 +44,6 @@ interface BaseState {
 
     /// Whether every member accepts format level 1.
     default boolean isUpgraded() {
-        return level() > 0;
+        return Capability.EXTENDED_DATA.isIn(level());
     }
 }

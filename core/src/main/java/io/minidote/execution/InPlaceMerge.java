@@ -1,6 +1,7 @@
 package io.minidote.execution;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.base.SharedBytes;
 import io.minidote.broadcast.Frame;
@@ -11,7 +12,6 @@ import io.minidote.codec.ChunkResult;
 import io.minidote.codec.FrameCodec;
 import io.minidote.codec.SavedCodec;
 import io.minidote.membership.Upgrade;
-import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
 import io.minidote.replica.MergePlan;
 import io.minidote.state.Location;
@@ -329,6 +329,6 @@ public final class InPlaceMerge {
                         View.NEVER),
                 header.heads(),
                 header.time(),
-                level >= Faults.LEVEL ? header.chains() : new TreeMap<>());
+                Capability.FAULT_REPORTS.isIn(level) ? header.chains() : new TreeMap<>());
     }
 }

@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.base.Capability;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
@@ -43,7 +44,7 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
     /// The number of times to live that a reset of a key's map need not name.
     static int unnamedLives(OpenKey key, int level) {
         var lives = key.seen.get(RecursiveResetMap.TYPE).lives();
-        return level >= ResetWithLives.LEVEL && lives > Crdt.SOME ? lives : 0;
+        return Capability.RESETS_WITH_LIVES.isIn(level) && lives > Crdt.SOME ? lives : 0;
     }
 
     /// Refuses an operation, or carries out another in its place.

@@ -1,5 +1,6 @@
 package io.minidote.move;
 
+import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.execution.TransactionBuilder;
@@ -22,7 +23,7 @@ public record MoveStep(long attempt, String id, Phase phase, List<String> words)
 
     @Override
     public Outcome on(Writing writing) {
-        if (writing.level() < Move.LEVEL) {
+        if (!Capability.MOVES.isIn(writing.level())) {
             return new Outcome.Refused(
                     "a move needs every member to run this release: see minidote status");
         }

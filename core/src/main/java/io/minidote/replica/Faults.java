@@ -13,9 +13,6 @@ import java.util.TreeSet;
 public record Faults(
         List<Held> held, List<Fork> forks, List<Dispute> disputes, SortedSet<String> banned) {
 
-    /// The format level of the messages about faults, and of hash chains in saved states.
-    public static final int LEVEL = 2;
-
     /// An update that can't be decoded or applied. Later updates of its origin wait, and so do
     /// those that depend on it.
     public record Held(Dot update, String why) {}

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /// The state of a replica, for operators and programs.
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
 /// @param members all current and former members
 /// @param delivered the clock of all applied transactions, persisted or not
 /// @param persisted the clock of the published view
+/// @param sources for each other origin, the peer from which this replica expects its updates. An
+///   origin without a connected source is absent
 /// @param waitingTransactions number of transactions that wait for others
 /// @param waitingRequests number of requests that wait for their clocks
 /// @param openTransactions number of open interactive transactions
@@ -46,6 +49,7 @@ public record Status(
         VectorClock stable,
         HybridTime time,
         List<AntiEntropy.PeerState> peers,
+        SortedMap<ReplicaId, ReplicaId> sources,
         int waitingTransactions,
         long waitingBytes,
         int waitingRequests,

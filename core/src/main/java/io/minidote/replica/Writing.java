@@ -1,6 +1,7 @@
 package io.minidote.replica;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
@@ -54,7 +55,7 @@ public interface Writing {
 
     /// Whether every member accepts format level 1.
     default boolean isUpgraded() {
-        return level() > 0;
+        return Capability.EXTENDED_DATA.isIn(level());
     }
 
     /// Declares that the next changes copy stored data. Unlike data that a client sends, a copy may

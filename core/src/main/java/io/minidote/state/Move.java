@@ -30,9 +30,6 @@ public final class Move {
     public static final Key<GrowOnlySet, GrowOnlySet.Operation, GrowOnlySet.Operation> KEY =
             new Key<>(Upgrade.BUCKET, Bytes.of("move"), GrowOnlySet.TYPE);
 
-    /// The format level from which members act on the facts.
-    public static final int LEVEL = 3;
-
     public static final Move NONE = new Move(List.of());
 
     public static final List<String> STATES = List.of("held", "filling", "moved");

@@ -32,9 +32,6 @@ public record StrongKeys(
     public static final Key<GrowOnlySet, GrowOnlySet.Operation, GrowOnlySet.Operation> KEY =
             new Key<>(Upgrade.BUCKET, Bytes.of("strong keys"), GrowOnlySet.TYPE);
 
-    /// The format level that strong keys need.
-    public static final int LEVEL = 2;
-
     /// The channel in which transactions of the group carry answers. Clients don't receive them.
     public static final Bytes ANSWERS = Bytes.of("__minidote__:answers");
 

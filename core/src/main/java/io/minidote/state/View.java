@@ -1,6 +1,7 @@
 package io.minidote.state;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
@@ -111,7 +112,7 @@ public record View(
 
     /// Whether every member accepts format level 1.
     public boolean isUpgraded() {
-        return level > 0;
+        return Capability.EXTENDED_DATA.isIn(level);
     }
 
     /// The same for a reader from which its objects may be [taken back][Objects#takeBack].

@@ -1,6 +1,7 @@
 package io.minidote.strong;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
@@ -40,8 +41,6 @@ import org.jspecify.annotations.Nullable;
 final class EntryDraft {
     /// An entry of this length takes no further call.
     private static final int ENOUGH_BYTES = 256 << 10;
-
-    private static final int ONLY_LEADER_REMOVES = 5;
 
     /// The length of the progress of one node and of the frame around its answers, at most.
     private static final int ASKER_BYTES = 200;
@@ -180,7 +179,9 @@ final class EntryDraft {
         var first = new Dot(group, head.counter() + 1);
         var time = host.nextTime().max(groupTime);
         // Members below this level remove strong keys by the latest time of the group.
-        var goesBack = host.isFarAhead(head.time()) && host.state().level() >= ONLY_LEADER_REMOVES;
+        var goesBack =
+                host.isFarAhead(head.time())
+                        && Capability.LEADER_REMOVES.isIn(host.state().level());
         return new Stamp(
                 first,
                 first,

@@ -20,9 +20,6 @@ import java.util.function.IntFunction;
 /// hybrid time earlier.
 public final class Sections {
 
-    /// The format level of a transaction with several sections.
-    public static final int LEVEL = 3;
-
     public static final Sections ONE = new Sections(new int[0]);
 
     private final int[] starts;

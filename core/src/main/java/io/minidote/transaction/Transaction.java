@@ -1,5 +1,6 @@
 package io.minidote.transaction;
 
+import io.minidote.base.Capability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -41,7 +42,7 @@ public sealed interface Transaction {
     /// The lowest format level that has its effects and sections.
     default int level() {
         return Math.max(
-                sections().size() > 1 ? Sections.LEVEL : 0,
+                sections().size() > 1 ? Capability.SECTIONS.level() : 0,
                 effects().stream().mapToInt(Effect::level).max().orElse(0));
     }
 
@@ -92,11 +93,10 @@ public sealed interface Transaction {
     ///
     /// @param parts the number of these transactions; 0 discards the parts that a crash has left
     record Assembled(int parts) implements Transaction {
-        public static final int LEVEL = 2;
 
         @Override
         public int level() {
-            return LEVEL;
+            return Capability.PARTS.level();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.transfer;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.PeerMessage;
@@ -238,7 +239,7 @@ public final class Donor {
     }
 
     private boolean resumes(ReplicaId peer) {
-        return context.accepts(peer, PeerMessage.OfTransfer.LEVEL);
+        return context.accepts(peer, Capability.RESUMABLE_TRANSFERS);
     }
 
     /// The replicas that receive this replica's state, and how much of it has arrived.

@@ -1,5 +1,6 @@
 package io.minidote.transfer;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -23,8 +24,8 @@ public interface TransferContext {
     /// The latest clock that a peer has reported; the empty one before its first report.
     VectorClock reportedBy(ReplicaId peer);
 
-    /// Whether a peer reads the messages of a format level.
-    boolean accepts(ReplicaId peer, int level);
+    /// Whether a peer has a capability.
+    boolean accepts(ReplicaId peer, Capability capability);
 
     boolean isForgotten(ReplicaId peer);
 

@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.json.JsonPlace;
@@ -177,11 +178,12 @@ class JsonRulesTest {
     @Test
     void anIncrementOfLevelThreeStillRoundsAConcurrentGreatInteger() {
         var sites = sites("1");
-        sites.level = JsonDocument.LEVEL;
+        sites.level = Capability.DOCUMENTS.level();
         sites.a.run("increment [] 1");
         sites.b.run("assign [] 9223372036854775808");
         sites.exchange();
-        assertThat(JsonDocument.TYPE.stateLevel(sites.a.state)).isEqualTo(JsonDocument.LEVEL);
+        assertThat(JsonDocument.TYPE.stateLevel(sites.a.state))
+                .isEqualTo(Capability.DOCUMENTS.level());
         assertThat(sites.a.text()).isEqualTo("9.223372036854776e18");
     }
 }

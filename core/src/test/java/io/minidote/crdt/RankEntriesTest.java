@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
@@ -29,7 +30,7 @@ class RankEntriesTest {
     private VectorClock clock = VectorClock.EMPTY;
 
     private void update(Operation operation) {
-        if (set.prepare(operation, A, ScoredSetType.RETAIN_LEVEL)
+        if (set.prepare(operation, A, Capability.SHORT_REMOVALS.level())
                 instanceof Prepared.Effect<ScoredSet.Effect> prepared) {
             var dot = new Dot(A, clock.get(A) + 1);
             set = set.apply(prepared.effect(), new Stamp(dot, dot, clock, HybridTime.ZERO));

@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage.Health;
 import io.minidote.clock.ReplicaId;
 import java.time.Duration;
@@ -85,7 +86,8 @@ final class MemberHealth {
                 .flatMap(status ->
                         status.membership().remaining().stream()
                                 .filter(member -> !member.equals(status.self()))
-                                .filter(it -> status.upgrade().acceptedBy(it) >= Health.LEVEL))
+                                .filter(it ->
+                                        Capability.FAILOVER.isIn(status.upgrade().acceptedBy(it))))
                 .map(ReplicaId::name)
                 .toList();
     }

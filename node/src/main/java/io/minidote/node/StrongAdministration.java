@@ -1,6 +1,7 @@
 package io.minidote.node;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.DurationText;
 import io.minidote.node.Administration.Answer;
 import io.minidote.node.report.ReportJson;
@@ -10,7 +11,6 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.replica.StrongStatus;
-import io.minidote.state.StrongKeys;
 import io.minidote.state.StrongRule;
 import java.time.Duration;
 import java.util.HashMap;
@@ -76,7 +76,7 @@ final class StrongAdministration {
         var timeout = options.containsKey(TIMEOUT) ? duration(options.get(TIMEOUT)) : PATIENCE;
         var deadline = node.age().plus(timeout);
         // A new cluster needs a moment to agree on its format level.
-        await(deadline, status -> !status.upgrade().isReaching(StrongKeys.LEVEL));
+        await(deadline, status -> !status.upgrade().isReaching(Capability.STRONG_KEYS.level()));
         change(id -> new Input.ChangeRule(id, rule, true));
         var status =
                 await(

@@ -1,6 +1,7 @@
 package io.minidote.crdt.json;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Fingerprint;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class Content implements Weighed {
 
     /// The format level of a [Shortening] and of [exact edits][JsonEdit#isExact].
-    public static final int EXTENDED = 4;
+    public static final int EXTENDED = Capability.EXTENDED_DOCUMENTS.level();
 
     /// The owner of the root, and the dot of a change that is only tried. No event has it.
     static final Dot TOP = new Dot(new ReplicaId("0", 0), OrderKey.MOST);

@@ -1,5 +1,6 @@
 package io.minidote.engine.context;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
 import io.minidote.base.Invariant;
@@ -32,7 +33,6 @@ import io.minidote.membership.RemovalDecision;
 import io.minidote.membership.RunHistory;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
-import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
@@ -268,7 +268,7 @@ public final class ReplicaContext {
 
     /// Whether this replica takes a ticket to leave. Earlier releases don't.
     public boolean leavesInTurn() {
-        return settings.release().level() >= 5;
+        return Capability.LEAVE_TICKETS.isIn(settings.release().level());
     }
 
     /// Whether a leave keeps this replica from accepting the updates of peers. After its
@@ -336,7 +336,9 @@ public final class ReplicaContext {
                 view(),
                 broadcast.heads(),
                 hybridClock.last(),
-                state.level() >= Faults.LEVEL ? outbox.chains.ends() : new TreeMap<>());
+                Capability.FAULT_REPORTS.isIn(state.level())
+                        ? outbox.chains.ends()
+                        : new TreeMap<>());
     }
 
     /// The cluster in the published view, or the one that this replica is joining; 0 if none.
@@ -363,21 +365,22 @@ public final class ReplicaContext {
         return outbox.room() - broadcast.waitingBytes() - Outbox.FRAME_OVERHEAD;
     }
 
-    /// Whether a peer reads the messages of format level 1.
+    /// Whether a peer reads the messages of [Capability#MEMBER_REPORTS].
     public boolean accepts(ReplicaId peer) {
-        return accepts(peer, 1);
+        return accepts(peer, Capability.MEMBER_REPORTS);
     }
 
-    /// Whether this replica and a peer both read the messages of a format level.
-    public boolean accepts(ReplicaId peer, int level) {
+    /// Whether this replica and a peer both have a capability.
+    public boolean accepts(ReplicaId peer, Capability capability) {
         var release = settings.release();
-        return release.level() >= level
-                && (release == Release.ASSUMED || state.upgrade().acceptedBy(peer) >= level);
+        return capability.isIn(release.level())
+                && (release == Release.ASSUMED
+                        || capability.isIn(state.upgrade().acceptedBy(peer)));
     }
 
-    /// Whether `member` is a peer, and both sides have the [Faults#LEVEL].
+    /// Whether `member` is a peer, and both sides have [Capability#FAULT_REPORTS].
     public boolean knowsFaults(ReplicaId member) {
-        return !member.name().equals(self.name()) && accepts(member, Faults.LEVEL);
+        return !member.name().equals(self.name()) && accepts(member, Capability.FAULT_REPORTS);
     }
 
     // --- time
@@ -597,8 +600,8 @@ public final class ReplicaContext {
         }
 
         @Override
-        public boolean accepts(ReplicaId peer, int level) {
-            return ReplicaContext.this.accepts(peer, level);
+        public boolean accepts(ReplicaId peer, Capability capability) {
+            return ReplicaContext.this.accepts(peer, capability);
         }
 
         @Override

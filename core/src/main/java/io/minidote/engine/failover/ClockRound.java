@@ -1,5 +1,6 @@
 package io.minidote.engine.failover;
 
+import io.minidote.base.Capability;
 import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
@@ -41,13 +42,12 @@ final class ClockRound {
                 continue;
             }
             asked.put(member, now);
-            var accepts = context.accepts(member, PeerMessage.OfFailover.LEVEL);
+            var accepts = context.accepts(member, Capability.FAILOVER);
             if (accepts) {
                 context.send(member.name(), new PeerMessage.AskForClock(number));
             }
             // Until the upgrade is complete, a member may return to its earlier release.
-            if (!accepts
-                    || before != null && context.state.level() < PeerMessage.OfFailover.LEVEL) {
+            if (!accepts || before != null && !Capability.FAILOVER.isIn(context.state.level())) {
                 context.send(member.name(), new PeerMessage.Probe(number));
             }
         }

@@ -1,5 +1,6 @@
 package io.minidote.engine.failover;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
@@ -319,7 +320,7 @@ public final class FailoverHandler {
     private void tellReadiness() {
         toldUnready = presence.now();
         for (var member : presence.connected()) {
-            if (context.accepts(member, PeerMessage.OfFailover.LEVEL)) {
+            if (context.accepts(member, Capability.FAILOVER)) {
                 context.send(member.name(), new PeerMessage.Ready(isReady()));
             }
         }

@@ -1,5 +1,6 @@
 package io.minidote.engine.failover;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -58,7 +59,7 @@ final class Relays {
         var isAnswered = true;
         while (!routes.isEmpty() && clocks.size() < members.size()) {
             var route = routes.remove();
-            if (!context.accepts(route.getLast(), PeerMessage.AskForReach.LEVEL)) {
+            if (!context.accepts(route.getLast(), Capability.RELAYED_DRAINS)) {
                 continue;
             }
             var question = ask(route);

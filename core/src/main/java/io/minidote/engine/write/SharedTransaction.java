@@ -3,6 +3,7 @@ package io.minidote.engine.write;
 import static java.util.Objects.requireNonNull;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.CausalWriter;
@@ -117,7 +118,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                                 start,
                                 after,
                                 context.broadcast.head(context.self),
-                                context.state.level() >= Sections.LEVEL,
+                                Capability.SECTIONS.isIn(context.state.level()),
                                 out),
                         now,
                         isUnopposed ? after.with(context.self, Long.MAX_VALUE) : VectorClock.EMPTY,

@@ -1,6 +1,7 @@
 package io.minidote.sim;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Frame;
@@ -260,7 +261,7 @@ final class NodeDisk {
     void draft(List<Objects.Entry<?, ?, ?>> objects, int level) throws IOException {
         run.tally.add(Count.SLICE_MERGED);
         if (!objects.isEmpty()) {
-            check(DraftCodec.LEVEL, "a draft");
+            check(Capability.DRAFTS.level(), "a draft");
             check(level, "the form of a draft");
             drafted.addAll(SavedCodec.collect(sink -> DraftCodec.objects(objects, level, sink)));
         }

@@ -1,6 +1,7 @@
 package io.minidote.sim;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
@@ -70,8 +71,11 @@ final class Pipelines {
                                 List.of(
                                         Map.entry(field.key(), value),
                                         Map.entry(Bytes.EMPTY, value))));
-        return single.instead(
-                writing -> (writing.level() < 2 ? single : Change.all(List.of(both))).on(writing));
+        return single.instead(writing ->
+                (!Capability.FIELD_ASSIGNMENTS.isIn(writing.level())
+                                ? single
+                                : Change.all(List.of(both)))
+                        .on(writing));
     }
 
     private static Change<?, ?, ?> any(Chance chance) {

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -99,7 +100,7 @@ final class SimulatedDoor {
     }
 
     private boolean hasWaits() {
-        return node.release().level() >= PeerMessage.OfFailover.LEVEL;
+        return Capability.FAILOVER.isIn(node.release().level());
     }
 
     private void expired(String wait, String why, long began) {

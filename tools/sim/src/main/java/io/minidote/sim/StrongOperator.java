@@ -1,6 +1,7 @@
 package io.minidote.sim;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.CallId;
@@ -9,7 +10,6 @@ import io.minidote.replica.Response;
 import io.minidote.sim.checker.Decision;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
-import io.minidote.state.StrongKeys;
 import io.minidote.state.StrongRule;
 import java.time.Duration;
 import java.time.Instant;
@@ -109,7 +109,8 @@ final class StrongOperator {
         if (hasBacklog() || !node.published().membership().members().equals(members)) {
             return;
         }
-        if (answered.containsAll(members) || node.published().level() < StrongKeys.LEVEL) {
+        if (answered.containsAll(members)
+                || !Capability.STRONG_KEYS.isIn(node.published().level())) {
             isDone = true;
             if (removes && !isChain) {
                 var isForced = chance.percent(30);

@@ -1,6 +1,7 @@
 package io.minidote.sim;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -134,7 +135,7 @@ final class Workload {
         var isBold = chance.percent(5);
         var first = IntStream.rangeClosed(0, chance.below(3)).mapToObj(_ -> document()).toList();
         return writing -> {
-            if (isBold || writing.level() >= JsonDocument.LEVEL) {
+            if (isBold || Capability.DOCUMENTS.isIn(writing.level())) {
                 for (var intent : first) {
                     if (intent.on(writing) instanceof Intent.Outcome.Refused refused) {
                         return refused;

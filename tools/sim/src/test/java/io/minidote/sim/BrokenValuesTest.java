@@ -207,6 +207,7 @@ class BrokenValuesTest {
                 status.stable(),
                 status.time(),
                 status.peers(),
+                status.sources(),
                 status.waitingTransactions(),
                 status.waitingBytes(),
                 status.waitingRequests(),

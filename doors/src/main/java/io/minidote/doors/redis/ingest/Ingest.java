@@ -4,6 +4,7 @@ import static io.minidote.doors.redis.command.CommandGroup.MINIDOTE;
 
 import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.MalformedBytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Expiry;
@@ -255,7 +256,7 @@ public final class Ingest {
         }
         RestoreCommands.requireRoom(request.from(5));
         if (hold.getAsLong() >= 0) {
-            if (writing.level() < 2) {
+            if (!Capability.EXPIRY_HOLDS.isIn(writing.level())) {
                 return Answer.error(
                         "commands can be imported once all members run this release: see minidote status");
             }
