@@ -53,7 +53,10 @@ public enum Capability {
     /// A member reports the runs of a peer even if it knows none.
     EMPTY_RUNS(5),
     /// Only the leader removes expired strong keys.
-    LEADER_REMOVES(5);
+    LEADER_REMOVES(5),
+
+    /// Forwarding within sites, reports of changes, and reports through third members.
+    ROUTES(6);
 
     private final int level;
 

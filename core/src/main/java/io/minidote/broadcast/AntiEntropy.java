@@ -6,27 +6,30 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /// Anti-entropy: sends each peer what it lacks, and requests what this replica lacks.
 ///
-/// *Push*: this replica streams its own transactions to every connected peer, from the last one
-/// that the peer has reported. Recent transactions come from memory, older ones from the log. A
-/// window limits the unacknowledged bytes. Catching up and steady state are the same code. *Pull*:
-/// transactions of an origin that does not send them itself are requested from one peer that has
-/// them, so updates also travel through third replicas; see [Puller].
+/// *Push*: this replica streams to each connected peer the origins that the peer wants, from the
+/// last transaction that it has reported. Unless the peer has [Routes], that is only this replica.
+/// Recent transactions come from memory, older ones from the log. A window limits the
+/// unacknowledged bytes. Catching up and steady state are the same code. *Pull*: transactions of an
+/// origin that does not send them itself are requested from one peer that has them, so updates also
+/// travel through third replicas; see [Puller].
 ///
 /// No timeout repeats a transaction. It is sent again after a disconnection, or if the peer
 /// requests it after [Transit] has shown that the first copy is not on its way.
 ///
-/// This class is given only what the log has persisted, so everything it sends may leave. Reported
-/// clocks decide what a peer gets; whether it is connected only decides which peer is tried first.
+/// Each transaction that it sends is on the disk of its origin. Reported clocks decide what a peer
+/// gets; whether it is connected only decides which peer is tried first.
 public final class AntiEntropy {
 
     /// Sends the messages of anti-entropy, and asks the log for frames.
@@ -54,7 +57,6 @@ public final class AntiEntropy {
             ReplicaId replica,
             boolean connected,
             VectorClock clock,
-            VectorClock stable,
             long unacknowledged,
             long unsent,
             Optional<Duration> reportedAgo) {}
@@ -73,14 +75,15 @@ public final class AntiEntropy {
     private final Puller puller;
     private final Map<ReplicaId, PeerExchange> peers = new TreeMap<>();
 
-    /// The latest transactions of this replica that some peer lacks, by first counter.
-    private final LinkedHashMap<Long, OwnFrame> tail = new LinkedHashMap<>();
-
-    private long tailBytes;
+    private final Routes routes;
+    private final Tails tails = new Tails();
     private boolean savesMemory;
 
     /// The last event of this replica that may be sent.
     private long persisted;
+
+    /// The events that can be read from the log, unless they are pruned.
+    private VectorClock logged = VectorClock.EMPTY;
 
     private Instant now = Instant.MIN;
 
@@ -100,33 +103,33 @@ public final class AntiEntropy {
         this.sentBounds = sentBounds;
         this.transit = transit;
         this.out = out;
-        puller = new Puller(self, peers, transit, waits, out);
+        routes = new Routes(self, limits, peers, transit, waits);
+        puller = new Puller(self, peers, routes, transit, waits, out);
+    }
+
+    public Routes routes() {
+        return routes;
     }
 
     public List<PeerState> peers() {
-        return peers.values().stream()
-                .map(peer ->
-                        new PeerState(
-                                peer.id,
-                                peer.connected,
-                                peer.clock.orElse(VectorClock.EMPTY),
-                                peer.stable,
-                                peer.inFlightBytes,
-                                unsent(peer),
-                                peer.reported.map(at -> Duration.between(at, now))))
-                .toList();
+        return peers.values().stream().map(this::state).toList();
+    }
+
+    private PeerState state(PeerExchange peer) {
+        var own = peer.feeds.get(self);
+        return new PeerState(
+                peer.id,
+                peer.connected,
+                peer.clock.orElse(VectorClock.EMPTY),
+                own == null ? 0 : own.inFlightBytes,
+                own == null ? 0 : own.unsent(persisted),
+                peer.reported.map(at -> Duration.between(at, now)));
     }
 
     /// The latest clock that a peer has reported; the empty one before its first report.
-    public VectorClock reportedBy(ReplicaId replica) {
+    public VectorClock reported(ReplicaId replica) {
         var peer = peers.get(replica);
         return peer == null ? VectorClock.EMPTY : peer.clock.orElse(VectorClock.EMPTY);
-    }
-
-    /// Assumes that the waiting events are as large as those in flight.
-    private long unsent(PeerExchange peer) {
-        var inFlight = Math.max(1, peer.sent - peer.has(self));
-        return (long) ((double) peer.inFlightBytes / inFlight * Math.max(0, persisted - peer.sent));
     }
 
     /// Calls `action` with each peer that has reported its clock.
@@ -146,7 +149,8 @@ public final class AntiEntropy {
                     .filter(other -> other.name().equals(from.name()))
                     .toList()
                     .forEach(this::remove);
-            known = new PeerExchange(from, limits);
+            known = new PeerExchange(from);
+            subscribe(known, Collections.singleton(self));
             peers.put(from, known);
         }
         if (!known.connected) {
@@ -163,12 +167,13 @@ public final class AntiEntropy {
             transit.remove(replica.name());
         }
         sentBounds.remove(replica);
+        peers.values()
+                .forEach(peer ->
+                        peer.feeds.keySet().removeIf(it -> it.equals(replica) && !it.equals(self)));
+        if (!replica.equals(self)) {
+            tails.dropUpTo(replica, Long.MAX_VALUE);
+        }
         puller.cancel(replica);
-    }
-
-    /// Names the replica that sends the transactions of the group of strong keys.
-    public void led(ReplicaId group, Optional<ReplicaId> leader) {
-        puller.led(group, leader);
     }
 
     /// The reported clock of the peer with this name.
@@ -180,9 +185,16 @@ public final class AntiEntropy {
                 .orElse(VectorClock.EMPTY);
     }
 
-    public VectorClock reported(ReplicaId replica) {
+    /// The replicas that a peer hears, by its latest report.
+    public Set<ReplicaId> heardBy(ReplicaId replica) {
         var peer = peers.get(replica);
-        return peer == null ? VectorClock.EMPTY : peer.clock.orElse(VectorClock.EMPTY);
+        return peer == null ? Collections.emptySet() : peer.hears;
+    }
+
+    /// Whether a peer chooses its sources.
+    public boolean hasRoutes(ReplicaId replica) {
+        var peer = peers.get(replica);
+        return peer != null && peer.hasRoutes;
     }
 
     public boolean isConnected(ReplicaId replica) {
@@ -202,9 +214,14 @@ public final class AntiEntropy {
         for (var peer : peers.values()) {
             if (peer.id.name().equals(name)) {
                 peer.connected = false;
-                rewind(peer);
                 peer.answers.clear();
-                peer.window = limits.windowBytes();
+                if (peer.hasRoutes) {
+                    follow(peer, Routing.NONE);
+                }
+                for (var feed : peer.feeds.values()) {
+                    rewind(feed);
+                    feed.window = limits.windowBytes();
+                }
                 puller.cancel(peer.id);
             }
         }
@@ -216,9 +233,25 @@ public final class AntiEntropy {
         if (peers.isEmpty()) {
             return; // a later peer gets it from the log
         }
-        tail.put(own.whole().first().counter(), own);
-        tailBytes += own.weight();
-        trimTail(limits.tailBytes());
+        keep(own);
+    }
+
+    /// A transaction of another origin was taken in. It is forwarded before it is delivered:
+    /// otherwise two entries would wait for each other at each dependency between their origins.
+    public void taken(Frame frame) {
+        if (routes.arrived(frame) || needed(frame.first().replica()) < frame.last()) {
+            keep(OwnFrame.of(frame));
+        }
+    }
+
+    private void keep(OwnFrame frame) {
+        tails.add(frame);
+        tails.trim(limits.tailBytes());
+    }
+
+    /// These events are on disk.
+    public void published(VectorClock clock) {
+        logged = clock;
     }
 
     /// While this is on, only one message of transactions stays in memory after a push.
@@ -227,84 +260,123 @@ public final class AntiEntropy {
     }
 
     public long tailBytes() {
-        return tailBytes;
+        return tails.bytes();
     }
 
-    private void trimTail(long bytes) {
-        while (tailBytes > bytes) {
-            dropFirst();
-        }
-    }
-
-    private void dropFirst() {
-        tailBytes -= tail.pollFirstEntry().getValue().weight();
-    }
-
-    /// Drops from memory what every peer has.
-    private void dropAcknowledged() {
-        var everywhere = persisted;
+    /// The last event of an origin that all its subscribers have.
+    private long needed(ReplicaId origin) {
+        var everywhere = Long.MAX_VALUE;
         for (var peer : peers.values()) {
-            everywhere = Math.min(everywhere, peer.has(self));
+            var feed = peer.feeds.get(origin);
+            everywhere = feed == null ? everywhere : Math.min(everywhere, feed.acknowledged);
         }
-        while (!tail.isEmpty() && tail.firstEntry().getValue().whole().last() <= everywhere) {
-            dropFirst();
-        }
+        return everywhere;
+    }
+
+    /// The last event of an origin that may be sent from the log.
+    private long available(ReplicaId origin) {
+        return origin.equals(self) ? persisted : logged.get(origin);
+    }
+
+    private void dropAcknowledged(ReplicaId origin) {
+        tails.dropUpTo(origin, Math.min(available(origin), needed(origin)));
     }
 
     /// Continues after the last event that the peer has acknowledged.
-    private void rewind(PeerExchange peer) {
-        continueAfter(peer, peer.has(self));
+    private void rewind(Feed feed) {
+        feed.continueAfter(feed.acknowledged, persisted, now);
     }
 
-    private void continueAfter(PeerExchange peer, long last) {
-        while (!peer.inFlight.isEmpty() && peer.inFlight.getLast().last() > last) {
-            peer.inFlightBytes -= peer.inFlight.removeLast().bytes();
-        }
-        dropInFlight(peer, peer.has(self));
-        peer.sent = last;
-        peer.wholeUpTo = persisted;
-        peer.progressed = now;
-    }
-
-    private static void dropInFlight(PeerExchange peer, long upTo) {
-        while (!peer.inFlight.isEmpty() && peer.inFlight.getFirst().last() <= upTo) {
-            peer.inFlightBytes -= peer.inFlight.remove().bytes();
-        }
-    }
-
-    /// Sends to each peer as many transactions as its window allows.
+    /// Sends to each peer as many transactions as its windows allow.
     public void pump() {
-        peers.values().forEach(this::pump);
+        for (var peer : peers.values()) {
+            peer.feeds.values().forEach(this::pump);
+        }
         if (savesMemory) {
-            trimTail(limits.messageBytes());
+            tails.trim(limits.messageBytes());
+        }
+    }
+
+    /// Chooses the sources anew, if that is due.
+    ///
+    /// @param taken gives the events taken in here, delivered or waiting
+    /// @param isAwaited whether a client waits for transactions of peers
+    public void reviewRoutes(Supplier<VectorClock> taken, boolean isAwaited) {
+        if (routes.isDue()) {
+            routes.review(taken.get(), puller.known(), isAwaited);
+            tails.origins().forEach(this::dropAcknowledged);
         }
     }
 
     /// Handles the reported clock of a peer.
-    public void acknowledged(ReplicaId from, PeerMessage.Delivered report) {
+    ///
+    /// @param routing empty if the peer does not choose its sources
+    public void acknowledged(
+            ReplicaId from, PeerMessage.Delivered report, Optional<Routing> routing) {
         var peer = peers.get(from);
         if (peer == null) {
             return;
         }
-        var before = peer.has(self);
         var first = peer.clock.isEmpty();
+        if (!routes.reaches(from)) {
+            routes.reviewSoon();
+        }
         peer.clock = Optional.of(peer.clock.orElse(VectorClock.EMPTY).join(report.clock()));
         puller.reported(report.clock());
         peer.hears = report.hears();
-        peer.stable = peer.stable.join(report.stable());
         peer.reported = Optional.of(now);
-        var acknowledged = peer.has(self);
-        if (first || acknowledged > peer.sent) {
-            rewind(peer);
+        if (routing.isPresent() && !(peer.hasRoutes && peer.routing.equals(routing.get()))) {
+            follow(peer, routing.get());
+        } else if (routing.isEmpty() && peer.hasRoutes) {
+            peer.routing = Routing.NONE;
+            subscribe(peer, Collections.singleton(self));
         }
-        if (acknowledged > before) {
-            peer.progressed = now;
-            peer.window = Math.min(2 * peer.window, limits.windowBytes());
-            peer.prunedUntil = now;
-            dropInFlight(peer, acknowledged);
-            dropAcknowledged();
+        peer.hasRoutes = routing.isPresent();
+        peer.feeds.values().forEach(feed -> acknowledge(feed, first));
+    }
+
+    /// Another message than a report shows events on the disk of a peer with routes. That proves no
+    /// link to it.
+    public void learnt(ReplicaId replica, VectorClock clock) {
+        var peer = peers.get(replica);
+        if (peer != null && peer.hasRoutes) {
+            peer.clock = peer.clock.map(clock::join);
+            puller.reported(clock);
         }
-        pump(peer);
+    }
+
+    private void follow(PeerExchange peer, Routing routing) {
+        peer.routing = routing;
+        subscribe(peer, routing.wanted());
+        tails.origins().forEach(this::dropAcknowledged);
+        routes.reviewSoon();
+    }
+
+    private void subscribe(PeerExchange peer, Set<ReplicaId> origins) {
+        peer.feeds.keySet().retainAll(origins);
+        for (var origin : origins) {
+            if (!peer.feeds.containsKey(origin)) {
+                var feed = new Feed(peer, origin, limits.windowBytes());
+                feed.acknowledge(peer.has(origin));
+                rewind(feed);
+                peer.feeds.put(origin, feed);
+            }
+        }
+    }
+
+    private void acknowledge(Feed feed, boolean isFirst) {
+        var before = feed.acknowledged;
+        feed.acknowledge(feed.peer.has(feed.origin));
+        if (isFirst || feed.acknowledged > feed.sent) {
+            rewind(feed);
+        }
+        if (feed.acknowledged > before) {
+            feed.progressed = now;
+            feed.window = Math.min(2 * feed.window, limits.windowBytes());
+            feed.prunedUntil = now;
+            dropAcknowledged(feed.origin);
+        }
+        pump(feed);
     }
 
     /// Handles the request of a peer for transactions of an origin.
@@ -313,8 +385,9 @@ public final class AntiEntropy {
         if (peer == null) {
             return;
         }
-        if (pull.origin().equals(self) && peer.clock.isPresent() && pull.from() > peer.has(self)) {
-            pushFrom(peer, pull.from());
+        var feed = peer.feeds.get(pull.origin());
+        if (feed != null && peer.clock.isPresent() && pull.from() > feed.acknowledged) {
+            pushFrom(feed, pull.from());
         } else if (!isOnItsWay(peer, pull)
                 && sentBounds.mayGive(from)
                 && peer.pulls.size() < MOST_PULLS
@@ -329,24 +402,24 @@ public final class AntiEntropy {
         }
     }
 
-    /// A peer lacks this replica's events from `first` on. The push brings them in any case, so
-    /// they get no answer of their own.
-    private void pushFrom(PeerExchange peer, long first) {
-        if (first > peer.sent + 1 && first <= persisted) {
-            continueAfter(peer, first - 1);
-        } else if (first <= peer.sent && isLost(peer, first)) {
-            continueAfter(peer, first - 1);
-            peer.window =
-                    Math.min(peer.inFlightBytes + limits.messageBytes(), limits.windowBytes());
+    /// A peer lacks the events of a feed from `first` on. The push brings them in any case, so they
+    /// get no answer of their own.
+    private void pushFrom(Feed feed, long first) {
+        if (first > feed.sent + 1 && first <= available(feed.origin)) {
+            feed.continueAfter(first - 1, persisted, now);
+        } else if (first <= feed.sent && isLost(feed, first)) {
+            feed.continueAfter(first - 1, persisted, now);
+            feed.window =
+                    Math.min(feed.inFlightBytes + limits.messageBytes(), limits.windowBytes());
         }
-        pump(peer);
+        pump(feed);
     }
 
-    private boolean isLost(PeerExchange peer, long event) {
-        return peer.inFlight.stream()
+    private boolean isLost(Feed feed, long event) {
+        return feed.inFlight.stream()
                 .filter(sent -> sent.last() >= event)
                 .findFirst()
-                .map(sent -> transit.mayRepeat(peer.id.name(), sent.mark()))
+                .map(sent -> transit.mayRepeat(feed.peer.id.name(), sent.mark()))
                 .orElse(true);
     }
 
@@ -365,33 +438,29 @@ public final class AntiEntropy {
         if (peer == null) {
             return;
         }
+        var feed = fetch.pulled() ? null : peer.feeds.get(fetch.origin());
         if (fetch.pulled()) {
             peer.pulls.remove(fetch.origin());
+        } else if (feed == null) {
+            return;
+        } else {
+            feed.fetching = false;
         }
         if (!sentBounds.mayGive(peer.id)) {
-            peer.fetching &= fetch.pulled(); // it was silent meanwhile, and will ask again
-        } else if (frames.isEmpty() && fetch.from() < wholeFrom) {
-            pruned(peer, fetch, wholeFrom);
-        } else if (fetch.pulled()) {
-            sendAnswer(peer, fetch.origin(), frames);
-        } else {
-            peer.fetching = false;
-            if (peer.connected && fetch.from() == peer.sent + 1 && !frames.isEmpty()) {
-                frames.forEach(frame -> onItsWay(peer, frame));
-                sendAll(peer, frames, false);
-                pump(peer);
+            return; // it was silent meanwhile, and will ask again
+        }
+        if (frames.isEmpty() && fetch.from() < wholeFrom) {
+            if (feed != null) { // it is told again after a while, unless it has made progress
+                feed.prunedUntil = now.plus(limits.retryAfter());
             }
+            out.send(peer.id.name(), new PeerMessage.Pruned(fetch.origin(), wholeFrom));
+        } else if (feed == null) {
+            sendAnswer(peer, fetch.origin(), frames);
+        } else if (peer.connected && fetch.from() == feed.sent + 1 && !frames.isEmpty()) {
+            frames.forEach(frame -> feed.add(frame, transit.mark(), now));
+            sendAll(feed, frames, false);
+            pump(feed);
         }
-    }
-
-    /// The log was pruned beyond the transactions that a peer lacks. The peer is told so. If it did
-    /// not request them, it is told again after a while, unless it has made progress.
-    private void pruned(PeerExchange peer, Fetch fetch, long wholeFrom) {
-        if (!fetch.pulled()) {
-            peer.fetching = false;
-            peer.prunedUntil = now.plus(limits.retryAfter());
-        }
-        out.send(peer.id.name(), new PeerMessage.Pruned(fetch.origin(), wholeFrom));
     }
 
     /// Transactions of `origin` have arrived from `from`.
@@ -426,15 +495,20 @@ public final class AntiEntropy {
 
     /// True if every peer that can be reached has what it is owed, and nothing is requested.
     public boolean isIdle() {
-        return puller.isIdle() && peers.values().stream().allMatch(this::isCaughtUp);
+        return puller.isIdle()
+                && routes.isIdle()
+                && peers.values().stream()
+                        .flatMap(peer -> peer.feeds.values().stream())
+                        .allMatch(this::isCaughtUp);
     }
 
-    private boolean isCaughtUp(PeerExchange peer) {
-        return peer.inFlight.isEmpty()
-                && !peer.fetching
+    private boolean isCaughtUp(Feed feed) {
+        var peer = feed.peer;
+        return feed.inFlight.isEmpty()
+                && !feed.fetching
                 && (!peer.connected
                         || peer.clock.isEmpty()
-                        || peer.sent >= persisted && sentBounds.mayGive(peer.id));
+                        || feed.sent >= available(feed.origin) && sentBounds.mayGive(peer.id));
     }
 
     /// Probes the peers whose acknowledgements are late, and requests missing transactions.
@@ -443,69 +517,71 @@ public final class AntiEntropy {
     /// @param pulls whether to request missing transactions
     public void tick(Instant now, VectorClock taken, boolean pulls) {
         this.now = now;
+        routes.tick(now);
         for (var peer : peers.values()) {
-            if (peer.connected
-                    && peer.sent > peer.has(self)
-                    && !now.isBefore(peer.progressed.plus(transit.patience(peer.id.name())))) {
-                transit.probe(peer.id.name());
+            for (var feed : peer.feeds.values()) {
+                if (peer.connected
+                        && feed.sent > feed.acknowledged
+                        && !now.isBefore(feed.progressed.plus(transit.patience(peer.id.name())))) {
+                    transit.probe(peer.id.name());
+                }
+                pump(feed);
             }
-            pump(peer);
         }
         puller.tick(now, taken, pulls);
     }
 
-    private void pump(PeerExchange peer) {
+    private void pump(Feed feed) {
+        var peer = feed.peer;
         if (!peer.connected
                 || peer.clock.isEmpty()
-                || peer.fetching
-                || peer.sent >= persisted
+                || feed.fetching
+                || !hasMore(feed)
                 || !sentBounds.mayGive(peer.id)) {
             return;
         }
+        // Each feed needs a window of its own: the peer may wait for one while the others are full.
+        var window = Math.min(feed.window, limits.windowBytes() / peer.feeds.size() + 1);
         var batch = new ArrayList<Frame>();
         var brief = false;
-        while (peer.sent < persisted && peer.inFlightBytes < peer.window) {
-            var next = tail.get(peer.sent + 1);
-            if (next == null && now.isBefore(peer.prunedUntil)) {
+        while (hasMore(feed) && feed.inFlightBytes < window) {
+            var next = tails.get(feed.origin, feed.sent + 1);
+            if (next == null && now.isBefore(feed.prunedUntil)) {
                 break;
             }
             if (next == null) {
-                peer.fetching = true;
-                var room = peer.window - peer.inFlightBytes;
-                out.fetch(new Fetch(peer.id, self, peer.sent + 1, (int) room, false));
+                feed.fetching = true;
+                var room = window - feed.inFlightBytes;
+                out.fetch(new Fetch(peer.id, feed.origin, feed.sent + 1, (int) room, false));
                 break;
             }
-            var shorter = peer.sent >= peer.wholeUpTo && next.brief().isPresent();
+            var shorter = feed.sent >= feed.wholeUpTo && next.brief().isPresent();
             if (shorter != brief) {
-                sendAll(peer, batch, brief);
+                sendAll(feed, batch, brief);
                 batch.clear();
                 brief = shorter;
             }
             var frame = shorter ? next.brief().get() : next.whole();
-            onItsWay(peer, frame);
+            feed.add(frame, transit.mark(), now);
             batch.add(frame);
         }
-        sendAll(peer, batch, brief);
+        sendAll(feed, batch, brief);
     }
 
-    private void onItsWay(PeerExchange peer, Frame frame) {
-        if (peer.inFlight.isEmpty()) {
-            peer.progressed = now;
-        }
-        peer.inFlight.add(
-                new PeerExchange.Sent(frame.last(), frame.bytes().length(), transit.mark()));
-        peer.inFlightBytes += frame.bytes().length();
-        peer.sent = frame.last();
+    private boolean hasMore(Feed feed) {
+        return feed.sent < available(feed.origin) || tails.get(feed.origin, feed.sent + 1) != null;
     }
 
-    private void sendAll(PeerExchange peer, Collection<Frame> frames, boolean brief) {
+    private void sendAll(Feed feed, Collection<Frame> frames, boolean brief) {
+        var origin = feed.origin;
         for (var portion : portions(frames)) {
-            sentBounds.gave(peer.id, self, portion.getLast().last());
+            sentBounds.gave(feed.peer.id, origin, portion.getLast().last());
             out.send(
-                    peer.id.name(),
+                    feed.peer.id.name(),
                     brief
-                            ? new PeerMessage.Brief(self, portion)
-                            : new PeerMessage.Updates(self, portion, false));
+                            ? new PeerMessage.Brief(origin, portion)
+                            : new PeerMessage.Updates(
+                                    origin, portion, false, !origin.equals(self)));
         }
     }
 

@@ -41,6 +41,15 @@ public sealed interface PeerMessage {
         };
     }
 
+    /// The phase of the sender, if this is a greeting.
+    default Optional<Phase> greetsAs() {
+        return switch (this) {
+            case Hello hello -> Optional.of(hello.phase());
+            case Report report -> report.greeting().map(_ -> Phase.COMPLETE);
+            default -> Optional.empty();
+        };
+    }
+
     /// A replica's progress towards membership.
     enum Phase {
         /// It has no data and belongs to no cluster.
@@ -78,9 +87,16 @@ public sealed interface PeerMessage {
     /// Consecutive transactions of one origin, sent by itself or by another replica.
     ///
     /// @param end whether this ends the answer to a [Pull]
-    record Updates(ReplicaId origin, List<Frame> frames, boolean end) implements PeerMessage {
+    /// @param isForwarded whether the sender passes them on without having delivered them. It may
+    ///   still drop them, so they count as sent by their origin. Format level 6
+    record Updates(ReplicaId origin, List<Frame> frames, boolean end, boolean isForwarded)
+            implements PeerMessage {
         public Updates {
             frames = List.copyOf(frames);
+        }
+
+        public Updates(ReplicaId origin, List<Frame> frames, boolean end) {
+            this(origin, frames, end, false);
         }
     }
 
@@ -108,6 +124,74 @@ public sealed interface PeerMessage {
             implements PeerMessage {
         public Delivered {
             hears = Collections.unmodifiableSortedSet(new TreeSet<>(hears));
+        }
+    }
+
+    /// A message of format level 6.
+    sealed interface OfRoutes extends PeerMessage {}
+
+    /// Replaces [Delivered], [Contacts] and most greetings between members with sites. It has only
+    /// the changes since an earlier report; see [ReportChannel].
+    ///
+    /// @param number one more than that of the previous report to this peer, and never 0
+    /// @param base the number of the earlier report; 0 if this one is whole
+    /// @param confirmed the number of the receiver's latest greeting that the sender has; 0 if none
+    /// @param time as in [Delivered]
+    /// @param greeting present once a second
+    /// @param routing present if it has changed
+    /// @param changes those of the [ReportState]; empty if there are none
+    record Report(
+            int number,
+            int base,
+            int confirmed,
+            HybridTime time,
+            Optional<TimeOfDay> greeting,
+            Optional<Routing> routing,
+            Bytes changes)
+            implements OfRoutes {
+        /// Whether it only shows that the sender is there.
+        public boolean isIdle() {
+            return base != 0
+                    && confirmed != 0
+                    && greeting.isPresent()
+                    && routing.isEmpty()
+                    && changes.length() == 0;
+        }
+
+        /// The same report when some time has passed at the sender.
+        public Report after(Duration passed) {
+            return new Report(
+                    number,
+                    base,
+                    confirmed,
+                    time,
+                    greeting.map(it -> it.after(passed)),
+                    routing,
+                    changes);
+        }
+    }
+
+    /// Tells a neighbour of events that a distant member has, and that have not reached the sender.
+    record Overdue(ReplicaId holder, VectorClock events) implements OfRoutes {}
+
+    /// Requests the reports of members that the sender does not hear.
+    record AskToRelay(SortedSet<ReplicaId> members) implements OfRoutes {
+        public AskToRelay {
+            members = Collections.unmodifiableSortedSet(new TreeSet<>(members));
+        }
+    }
+
+    /// The answer to an [AskToRelay].
+    record Relayed(NavigableMap<ReplicaId, Stability.Report> reports) implements OfRoutes {
+        public Relayed {
+            reports = Collections.unmodifiableNavigableMap(new TreeMap<>(reports));
+        }
+    }
+
+    /// The sites of the members, before each [Hello] to a replica that may need a donor.
+    record Sites(NavigableMap<ReplicaId, String> sites) implements OfRoutes {
+        public Sites {
+            sites = Collections.unmodifiableNavigableMap(new TreeMap<>(sites));
         }
     }
 

@@ -4,7 +4,6 @@ import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /// Requests the transactions that peers have reported, that are missing here, and that are not on
-/// their way from their origin.
+/// their way from their source.
 final class Puller {
 
     /// @param isAnswered whether the peer has answered without news, so that another is asked next
@@ -24,7 +23,7 @@ final class Puller {
         /// Its beginning, or the latest arrival of any of them.
         Instant since;
 
-        /// The latest arrival of any of them from the origin itself.
+        /// The latest arrival of any of them from the source.
         Instant pushed = Instant.MIN;
 
         /// Number of requests, so that the peers that have them are asked in turn. Each origin has
@@ -32,18 +31,18 @@ final class Puller {
         /// the same peers for ever.
         int attempts;
 
+        /// Whether the latest request went to a neighbour.
+        boolean askedNeighbour;
+
         Lack(Instant since, int attempts) {
             this.since = since;
             this.attempts = attempts;
         }
     }
 
-    /// Maximum time for which large messages of a leader postpone a request, as a multiple of
-    /// [Transit#patience]. They may have other content.
-    private static final int MOST_WAITS = 30;
-
     private final ReplicaId self;
     private final Map<ReplicaId, PeerExchange> peers;
+    private final Routes routes;
     private final Transit transit;
     private final Predicate<ReplicaId> waits;
     private final AntiEntropy.Out out;
@@ -60,20 +59,19 @@ final class Puller {
     /// Number of lacks so far. Each begins with another peer.
     private int begun;
 
-    /// The group of strong keys, and its leader. That sends the group's new transactions by itself.
-    private Map<ReplicaId, ReplicaId> leaders = Collections.emptyMap();
-
     private boolean isOn;
     private Instant now = Instant.MIN;
 
     Puller(
             ReplicaId self,
             Map<ReplicaId, PeerExchange> peers,
+            Routes routes,
             Transit transit,
             Predicate<ReplicaId> waits,
             AntiEntropy.Out out) {
         this.self = self;
         this.peers = peers;
+        this.routes = routes;
         this.transit = transit;
         this.waits = waits;
         this.out = out;
@@ -85,12 +83,6 @@ final class Puller {
 
     void reported(VectorClock clock) {
         known = known.map(together -> together.join(clock));
-    }
-
-    void led(ReplicaId group, Optional<ReplicaId> leader) {
-        leaders =
-                leader.map(it -> Collections.singletonMap(group, it))
-                        .orElse(Collections.emptyMap());
     }
 
     void removed() {
@@ -106,7 +98,7 @@ final class Puller {
         var lack = lacks.get(origin);
         if (fresh && lack != null) {
             lack.since = now;
-            lack.pushed = from.equals(origin) ? now : lack.pushed;
+            lack.pushed = feeds(from, origin) ? now : lack.pushed;
         }
         var pull = pulling.get(origin);
         if (pull == null || !pull.from().equals(from)) {
@@ -114,7 +106,7 @@ final class Puller {
         }
         if (end && fresh) {
             pulling.remove(origin);
-            if (from.equals(origin) || !isPushed(origin)) {
+            if (feeds(from, origin) || !isPushed(origin)) {
                 pullFrom(from, origin, taken);
             }
         } else if (end) {
@@ -138,13 +130,17 @@ final class Puller {
         if (!isOn) {
             return;
         }
-        if (has(from, from, taken) && !waits.test(from)) {
-            request(from, from, taken);
+        for (var origin : routes.routingFor(from).wanted()) {
+            if ((has(from, origin, taken)
+                            || routes.isForwarded(origin) && lacks.containsKey(origin))
+                    && !waits.test(origin)) {
+                request(from, origin, taken);
+            }
         }
         pulling.forEach((origin, pull) -> {
             if (pull.from().equals(from)
                     && !pull.isAnswered()
-                    && !origin.equals(from)
+                    && !feeds(from, origin)
                     && has(from, origin, taken)) {
                 request(from, origin, taken);
             }
@@ -172,7 +168,7 @@ final class Puller {
         pulling.remove(origin);
         if (isOn
                 && !pull.isAnswered()
-                && !pull.from().equals(origin)
+                && !feeds(pull.from(), origin)
                 && !isPushed(origin)
                 && transit.isArriving(pull.from().name())) {
             pullFrom(pull.from(), origin, taken);
@@ -193,23 +189,35 @@ final class Puller {
                             .filter(peer -> !mayBeConnecting(origin, peer))
                             .toList();
             if (!having.isEmpty()) {
-                var peer = having.get(Math.floorMod(lack.attempts++, having.size()));
-                pullFrom(peer.id, origin, taken);
+                pullFrom(next(having, lack).id, origin, taken);
             }
         }
     }
 
+    /// Every other request goes to a neighbour, if one has the transactions.
+    private PeerExchange next(List<PeerExchange> having, Lack lack) {
+        var near = having.stream().filter(it -> routes.topology().isNeighbour(it.id)).toList();
+        lack.askedNeighbour = !lack.askedNeighbour && !near.isEmpty();
+        return lack.askedNeighbour
+                ? near.get(Math.floorMod(lack.attempts, near.size()))
+                : having.get(Math.floorMod(lack.attempts++, having.size()));
+    }
+
+    private boolean feeds(ReplicaId peer, ReplicaId origin) {
+        return routes.routingFor(peer).wanted().contains(origin);
+    }
+
     void pullElsewhere(ReplicaId origin, VectorClock taken) {
         var pull = pulling.get(origin);
-        if (isOn && (pull == null || pull.from().equals(origin))) {
+        if (isOn && (pull == null || feeds(pull.from(), origin))) {
             peers.values().stream()
-                    .filter(peer -> !peer.id.equals(origin) && has(peer.id, origin, taken))
+                    .filter(peer -> !feeds(peer.id, origin) && has(peer.id, origin, taken))
                     .max(Comparator.comparing(peer -> peer.reported.orElse(Instant.MIN)))
                     .ifPresent(peer -> pullFrom(peer.id, origin, taken));
         }
     }
 
-    private VectorClock known() {
+    VectorClock known() {
         if (known.isEmpty()) {
             known =
                     Optional.of(
@@ -220,32 +228,46 @@ final class Puller {
         return known.get();
     }
 
-    /// Whether the origin is connected, and its data are arriving. Transactions that wait here fill
+    /// Whether the source is connected, and its data are arriving. Transactions that wait here fill
     /// its window: it continues when they are delivered.
     private boolean comesByItself(ReplicaId origin, Lack lack) {
-        var peer = peers.get(leaders.getOrDefault(origin, origin));
+        var source = routes.source(origin);
+        if (routes.isChanging(origin) && isWithin(lack, routes.sender(origin), 2)) {
+            return true;
+        }
+        var peer = source == null ? null : peers.get(source);
         if (peer == null || !peer.connected) {
             return false;
         }
-        if (!peer.id.equals(origin)) {
+        if (!feeds(peer.id, origin)) {
             return comesFromLeader(peer, lack);
         }
         if (waits.test(origin)) {
             lack.since = now;
         }
-        return isRecent(origin, lack.since) || transit.isArriving(origin.name());
+        if (routes.isForwarded(origin)) { // the routes replace a lagging source first
+            return isWithin(
+                    lack, peer.id, routes.isDelayed(origin, peer.id) ? Routes.MOST_WAITS : 2);
+        }
+        return isRecent(peer.id, lack.since)
+                || transit.isArriving(peer.id.name())
+                        && (!peer.hasRoutes
+                                || transit.isArrivingInPieces(peer.id.name())
+                                || isWithin(lack, peer.id, Routes.MOST_WAITS));
     }
 
-    /// A leader does not repeat the transactions that a member has missed during an outage.
+    private boolean isWithin(Lack lack, ReplicaId peer, int waits) {
+        return now.isBefore(lack.since.plus(Durations.times(transit.patience(peer.name()), waits)));
+    }
+
+    /// A leader does not repeat the transactions that a member has missed during an outage. Its
+    /// large messages may have other content.
     private boolean comesFromLeader(PeerExchange leader, Lack lack) {
         var name = leader.id.name();
         return !isRecent(leader.id, leader.connectedAt)
                 && (isRecent(leader.id, lack.since)
                         || transit.isArrivingInPieces(name)
-                                && now.isBefore(
-                                        lack.since.plus(
-                                                Durations.times(
-                                                        transit.patience(name), MOST_WAITS))));
+                                && isWithin(lack, leader.id, Routes.MOST_WAITS));
     }
 
     private boolean isPushed(ReplicaId origin) {

@@ -5,7 +5,9 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /// Upper bounds on the events that other replicas can have from this one: those that it has sent to
@@ -16,6 +18,8 @@ import java.util.function.Predicate;
 /// silent replica nothing more until that replica confirms the time. Otherwise it could show
 /// content that the members have removed.
 public final class SentBounds {
+    /// No origin reaches this counter.
+    private static final long ALL_EVENTS = 1L << 60;
 
     private static final class Peer {
         /// The last counter given of each origin.
@@ -50,6 +54,10 @@ public final class SentBounds {
     /// What replicas may have been given that are not in [#peers].
     private VectorClock others;
 
+    /// The origins of which this replica may have forwarded more before its start than it has
+    /// logged.
+    private final Set<ReplicaId> unbounded = new TreeSet<>();
+
     private HybridTime neededOfOthers = HybridTime.ZERO;
 
     /// @param before what this replica had when it started: it may have given that to any other
@@ -80,8 +88,21 @@ public final class SentBounds {
         clock.forEach((origin, counter) -> gave(to, origin, counter));
     }
 
+    /// This replica may have been the entry of these origins before its start.
+    public void mayHaveForwarded(Collection<ReplicaId> origins) {
+        unbounded.addAll(origins);
+    }
+
+    /// An origin has reported the number of its events, after the start of this replica.
+    public void issued(ReplicaId origin, long events) {
+        if (unbounded.remove(origin)) {
+            others = others.with(origin, events);
+        }
+    }
+
     /// Removes a peer. Other replicas may still get from it what it was given.
     void remove(ReplicaId replica) {
+        unbounded.remove(replica);
         var peer = peers.remove(replica);
         if (peer != null) {
             others = others.join(peer.clock());
@@ -91,6 +112,9 @@ public final class SentBounds {
     /// The most that replicas other than `heard` can have from this one.
     public VectorClock given(Collection<ReplicaId> heard) {
         var given = others;
+        for (var origin : unbounded) {
+            given = given.with(origin, ALL_EVENTS);
+        }
         for (var peer : peers.entrySet()) {
             if (!heard.contains(peer.getKey())) {
                 given = given.join(peer.getValue().clock());

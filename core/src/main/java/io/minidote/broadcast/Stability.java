@@ -56,13 +56,16 @@ public final class Stability {
     }
 
     /// The accepted reports of one replica.
-    private record Counted(VectorClock floor, HybridTime time, Optional<Contacts> contacts) {
+    private record Counted(
+            VectorClock clock, VectorClock floor, HybridTime time, Optional<Contacts> contacts) {
         static final Counted NOTHING =
-                new Counted(VectorClock.EMPTY, HybridTime.ZERO, Optional.empty());
+                new Counted(
+                        VectorClock.EMPTY, VectorClock.EMPTY, HybridTime.ZERO, Optional.empty());
 
         /// Reports may overtake each other, and no value in them ever decreases.
         Counted and(Report report) {
             return new Counted(
+                    clock.join(report.clock()),
                     floor.join(report.floor()),
                     time.max(report.time()),
                     contacts.filter(newer -> !isAfter(report.contacts(), newer))
@@ -73,7 +76,7 @@ public final class Stability {
         Counted upTo(HybridTime horizon) {
             var isAhead = time.compareTo(horizon) > 0;
             return isAhead || contacts.isPresent() && contacts.get().time().compareTo(horizon) > 0
-                    ? new Counted(floor, isAhead ? HybridTime.ZERO : time, Optional.empty())
+                    ? new Counted(clock, floor, isAhead ? HybridTime.ZERO : time, Optional.empty())
                     : this;
         }
 
@@ -130,6 +133,12 @@ public final class Stability {
     /// The counted floor of `replica`.
     public VectorClock counted(ReplicaId replica) {
         return of(replica).floor();
+    }
+
+    /// The counted reports of `replica` as one, for a member that does not hear it.
+    public Report reportOf(ReplicaId replica) {
+        var its = of(replica);
+        return new Report(its.clock(), its.floor(), its.time());
     }
 
     private Counted of(ReplicaId replica) {

@@ -111,6 +111,11 @@ public final class CausalReader extends ByteReader {
         return base.with(changed);
     }
 
+    /// Reads what [CausalWriter#writeClockChanges] wrote, given the same `base`.
+    public VectorClock readClockChanges(VectorClock base) {
+        return readClockWithin(readClockSince(base));
+    }
+
     /// The result of reading what [CausalWriter#writeFollowing] wrote.
     public sealed interface Following {
         record Clock(VectorClock clock) implements Following {}

@@ -2,6 +2,7 @@ package io.minidote.clock;
 
 import io.minidote.base.ByteWriter;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Writes replicas, dots and clocks. A replica is spelled out once and is a number from then on.
 public final class CausalWriter extends ByteWriter {
@@ -85,8 +86,8 @@ public final class CausalWriter extends ByteWriter {
 
     /// What `next` has more than `base`, which it covers: cost follows the difference. A replica
     /// that stands in `base` is its place there. The entry of `except` is left out.
-    public void writeClockSince(VectorClock base, VectorClock next, ReplicaId except) {
-        var own = base.get(except) < next.get(except) ? 1 : 0;
+    public void writeClockSince(VectorClock base, VectorClock next, @Nullable ReplicaId except) {
+        var own = except != null && base.get(except) < next.get(except) ? 1 : 0;
         writeVarint(base.countLacking(next) - own);
         base.forEachLacking(
                 next,
@@ -128,6 +129,13 @@ public final class CausalWriter extends ByteWriter {
             clock = clock.join(past.apply(dot)).with(dot);
             before = clock.index(replica);
         }
+    }
+
+    /// The entries in which `next` has more than `base`, and then those in which it has less.
+    public void writeClockChanges(VectorClock base, VectorClock next) {
+        var both = base.join(next);
+        writeClockSince(base, both, null);
+        writeClockWithin(both, next);
     }
 
     /// What `older` has less than `base`, which covers it.

@@ -77,6 +77,9 @@ public final class PeerCodec {
     private static final int STATE_COMING = 80;
     private static final int STATE_ENDED = 81;
 
+    /// Belongs to format level 6, like the kinds of [RouteCodec].
+    private static final int FORWARDED = 90;
+
     /// A probe is written as a pull of the events of an invented origin with this name, and its
     /// echo as the empty answer. So replicas of every release answer it.
     private static final String PROBE = "minidote.probe";
@@ -96,7 +99,7 @@ public final class PeerCodec {
     /// Bytes of the frames in a message, so that the buffer need not grow.
     private static int size(PeerMessage message) {
         var size = 0;
-        if (message instanceof PeerMessage.Updates(_, var frames, _)) {
+        if (message instanceof PeerMessage.Updates(_, var frames, _, _)) {
             for (var frame : frames) {
                 var bytes = frame.bytes().length() + 32;
                 size += bytes <= ByteWriter.LARGE ? bytes : 0;
@@ -122,7 +125,13 @@ public final class PeerCodec {
                 out.writeByte(ASK_TO_JOIN);
                 out.writeClock(brings);
             }
-            case PeerMessage.Updates(var origin, var frames, var end) -> {
+            case PeerMessage.OfRoutes message -> RouteCodec.write(message, out);
+            case PeerMessage.Updates updates when updates.isForwarded() -> {
+                out.writeByte(FORWARDED);
+                out.writeReplica(updates.origin());
+                writeFrames(updates.frames(), out);
+            }
+            case PeerMessage.Updates(var origin, var frames, var end, _) -> {
                 out.writeByte(UPDATES);
                 out.writeReplica(origin);
                 out.writeBoolean(end);
@@ -283,10 +292,9 @@ public final class PeerCodec {
                 out.writeByte(READY);
                 out.writeBoolean(isReady);
             }
-            case PeerMessage.TimeOfDay(var clock, var agreed) -> {
+            case PeerMessage.TimeOfDay time -> {
                 out.writeByte(TIME_OF_DAY);
-                out.writeTime(HybridTime.at(clock));
-                out.writeTime(agreed.map(HybridTime::at).orElse(HybridTime.ZERO));
+                writeTimeOfDay(time, out);
             }
             case PeerMessage.RunsKnown(var of, var count, var runs) -> {
                 out.writeByte(RUNS_KNOWN);
@@ -390,6 +398,16 @@ public final class PeerCodec {
                                     in.readVarint(Long.MAX_VALUE, "a size"),
                                     in.readVarint(Long.MAX_VALUE, "a size"));
                     case HEALTH -> new PeerMessage.Health(in.readBoolean(), in.readText());
+                    case FORWARDED -> {
+                        var origin = in.readReplica();
+                        yield new PeerMessage.Updates(origin, readFrames(origin, in), false, true);
+                    }
+                    case RouteCodec.REPORT -> RouteCodec.readReport(in);
+                    case RouteCodec.OVERDUE ->
+                            new PeerMessage.Overdue(in.readReplica(), in.readClock());
+                    case RouteCodec.ASK_TO_RELAY -> new PeerMessage.AskToRelay(readReplicas(in));
+                    case RouteCodec.RELAYED -> RouteCodec.readRelayed(in);
+                    case RouteCodec.SITES -> RouteCodec.readSites(in);
                     case REFUSED -> new PeerMessage.Refused(in.readText());
                     default -> throw in.malformed(start, "a kind of message", "kind " + kind);
                 });
@@ -414,7 +432,12 @@ public final class PeerCodec {
                 : new PeerMessage.Hello(phase, configured, clock);
     }
 
-    private static PeerMessage.TimeOfDay readTimeOfDay(CausalReader in) {
+    static void writeTimeOfDay(PeerMessage.TimeOfDay time, CausalWriter out) {
+        out.writeTime(HybridTime.at(time.clock()));
+        out.writeTime(time.agreed().map(HybridTime::at).orElse(HybridTime.ZERO));
+    }
+
+    static PeerMessage.TimeOfDay readTimeOfDay(CausalReader in) {
         var clock = in.readTime().instant();
         var agreed = in.readTime();
         return new PeerMessage.TimeOfDay(

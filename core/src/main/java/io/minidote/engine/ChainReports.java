@@ -7,9 +7,12 @@ import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.replica.Faults;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Exchanges the marks of the [io.minidote.broadcast.HashChains] with the members, and keeps the
 /// differences.
@@ -41,11 +44,27 @@ final class ChainReports {
             return;
         }
         var report = new PeerMessage.Chains(chains);
-        for (var member : context.removalDecision.hears()) {
+        for (var member : receivers()) {
             if (isCompared(member) && context.knowsFaults(member)) {
                 context.holdSend(member.name(), report);
             }
         }
+    }
+
+    /// Equal hashes along any path show that all members agree. So of the members with sites, only
+    /// the partners and two changing neighbours get the marks, and those with a known fork.
+    private SortedSet<ReplicaId> receivers() {
+        var routes = context.antiEntropy().routes();
+        var topology = routes.topology();
+        var receivers = new TreeSet<>(context.removalDecision.hears());
+        receivers.removeIf(it ->
+                topology.contains(it) && forks.getOrDefault(it, Collections.emptyMap()).isEmpty());
+        receivers.addAll(topology.partners(routes::reaches));
+        var near = new ArrayList<>(topology.neighbours());
+        near.removeIf(it -> !routes.reaches(it));
+        Collections.rotate(near, (int) (rounds / WHOLE_EVERY));
+        near.stream().limit(2).forEach(receivers::add);
+        return receivers;
     }
 
     void received(ReplicaId peer, PeerMessage.Chains report) {

@@ -212,7 +212,7 @@ final class LeaveHandler {
                         .isPresent()
                 && context.removalDecision.heard(context.membership()).stream()
                         .anyMatch(member ->
-                                context.antiEntropy().reportedBy(member).covers(leave.needed));
+                                context.antiEntropy().reported(member).covers(leave.needed));
     }
 
     private void end(Leave leave) {

@@ -2,6 +2,9 @@ package io.minidote.engine;
 
 import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.ReportChannel;
+import io.minidote.broadcast.ReportState;
+import io.minidote.broadcast.Routing;
 import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -12,11 +15,15 @@ import io.minidote.membership.Release;
 import io.minidote.membership.RunHistory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The reports that replicas exchange: name and progress, the updates they have, and which of these
 /// no open transaction reads beside. All of them are made from the published view.
@@ -33,6 +40,8 @@ final class PeerReports {
     private final Writer writer;
     private final ClientRequests clientRequests;
     private final RemovalHandler removalHandler;
+    final SiteReports sites;
+    final RelayedReports relayed;
 
     /// The names of the peers that the link has a connection to.
     private final SortedSet<String> connected = new TreeSet<>();
@@ -58,20 +67,25 @@ final class PeerReports {
             ReplicaContext context,
             Writer writer,
             ClientRequests clientRequests,
-            RemovalHandler removalHandler) {
+            RemovalHandler removalHandler,
+            Accusations accusations) {
         this.context = context;
         this.writer = writer;
         this.clientRequests = clientRequests;
         this.removalHandler = removalHandler;
+        sites = new SiteReports(context, accusations);
+        relayed = new RelayedReports(context);
     }
 
     void connected(String peer) {
         connected.add(peer);
+        sites.dropBase(peer);
         greet(peer);
     }
 
     void disconnected(String peer) {
         connected.remove(peer);
+        sites.dropBase(peer);
         context.membership().members().stream()
                 .filter(member -> member.name().equals(peer))
                 .forEach(context.identityCheck::unreachable);
@@ -89,9 +103,11 @@ final class PeerReports {
         if (!context.steadyTime.isBefore(nextHello)) {
             var limits = context.settings.limits();
             nextHello = context.steadyTime.plus(limits.helloEvery());
-            nextReport = context.steadyTime.plus(limits.reportEvery());
+            nextReport = context.steadyTime.plus(sites.interval());
             greetAll();
+            relayed.ask();
         }
+        sites.tellOverdue();
     }
 
     /// Greets every replica that may need a message: configured ones, members, connected ones, and
@@ -102,10 +118,41 @@ final class PeerReports {
         names.addAll(context.settings.peers());
         context.published().membership().members().forEach(member -> names.add(member.name()));
         names.remove(context.self.name());
-        names.forEach(this::greet);
+        var round = new Round();
+        names.forEach(name -> greet(name, round));
+    }
+
+    /// The state for several reports. It is gathered when the first one needs it.
+    private final class Round {
+        private @Nullable ReportState state;
+
+        ReportState state() {
+            if (state == null) {
+                state =
+                        new ReportState(
+                                context.published().clock(),
+                                floor(),
+                                context.removalDecision.hears(),
+                                contacts().map(Stability.Contacts::given));
+            }
+            return state;
+        }
     }
 
     void greet(String peer) {
+        greet(peer, new Round());
+    }
+
+    private void greet(String peer, Round round) {
+        var channel = sites.channelTo(peer);
+        if (channel == null || !channel.hasBase()) {
+            introduce(peer);
+        }
+        reportTo(peer, round, true);
+    }
+
+    private void introduce(String peer) {
+        sites.tellSites(peer);
         context.send(
                 peer,
                 new PeerMessage.Hello(
@@ -118,16 +165,23 @@ final class PeerReports {
             context.send(peer, context.machineClocks.message());
             tellRuns(peer);
         }
-        reportTo(peer);
     }
 
     /// Reports without the usual pause, because this replica is about to stop.
     void reportToAll() {
-        connected.forEach(this::reportTo);
+        reportTo(connected);
     }
 
-    void reportTo(String peer) {
-        if (hasData()) {
+    void reportTo(Collection<String> peers) {
+        var round = new Round();
+        peers.forEach(peer -> reportTo(peer, round, false));
+    }
+
+    private void reportTo(String peer, Round round, boolean greets) {
+        var channel = sites.channelTo(peer);
+        if (channel != null) {
+            sites.send(channel, round.state(), greets);
+        } else if (hasData()) {
             context.send(peer, report(peer));
         }
     }
@@ -297,7 +351,7 @@ final class PeerReports {
     /// Reports to all peers if the clock has changed, and the interval is over or much has arrived.
     void reportIfDue() {
         if (isDue()) {
-            nextReport = context.steadyTime.plus(context.settings.limits().reportEvery());
+            nextReport = context.steadyTime.plus(sites.interval());
             reported = context.published().clock();
             omitted =
                     (received >= MUCH ? Optional.of(context.delivered()) : omitted)
@@ -306,8 +360,17 @@ final class PeerReports {
             reportedStable = context.stability.stable();
             reportedTime = context.published().time();
             var contacts = contacts();
+            var round = new Round();
+            var partners = sites.partners();
             for (var peer : context.antiEntropy().peers()) {
                 var name = peer.replica().name();
+                var channel = sites.channelTo(name);
+                if (channel != null) {
+                    if (sites.needs(channel, round.state(), partners)) {
+                        sites.send(channel, round.state(), false);
+                    }
+                    continue;
+                }
                 context.send(name, report(name));
                 contacts.filter(told ->
                                 told.heard().contains(peer.replica())
@@ -316,14 +379,74 @@ final class PeerReports {
                         .ifPresent(message -> context.send(name, message));
             }
         }
+        reportTo(sites.rerouted());
         if (!context.steadyTime.isBefore(nextLook)) {
             nextLook = context.steadyTime.plus(LOOK_EVERY);
             context.antiEntropy().forEachReporting(this::mayGive);
         }
     }
 
+    /// Handles a report of changes like the messages that it stands for.
+    ///
+    /// @param handler takes these messages, except the [PeerMessage.Delivered]
+    /// @return that one, if the report could be read
+    Optional<PeerMessage.Delivered> received(
+            ReplicaId from, PeerMessage.Report report, Consumer<PeerMessage> handler) {
+        var channel = sites.channel(from);
+        var hadBase = channel.hasBase();
+        var forwarded = channel.peerForwards();
+        var content = channel.read(report);
+        if (channel.hasBase()) {
+            content.ifPresent(
+                    it -> context.sentBounds().issued(from, it.state().clock().get(from)));
+        }
+        var delivered = content.map(it -> expand(from, report, it, handler));
+        if (hadBase && !channel.hasBase()) {
+            greet(from.name());
+        } else if (report.base() == 0 && report.greeting().isPresent()
+                || forwarded && !channel.peerForwards()) {
+            reportTo(List.of(from.name()));
+        }
+        return delivered;
+    }
+
+    private PeerMessage.Delivered expand(
+            ReplicaId from,
+            PeerMessage.Report report,
+            ReportChannel.Content content,
+            Consumer<PeerMessage> handler) {
+        var state = content.state();
+        if (report.base() != 0 && report.greeting().isPresent()) {
+            handler.accept(
+                    new PeerMessage.Hello(PeerMessage.Phase.COMPLETE, List.of(), state.clock()));
+            handler.accept(report.greeting().get());
+        }
+        var delivered =
+                new PeerMessage.Delivered(
+                        state.clock(),
+                        state.floor(),
+                        VectorClock.EMPTY,
+                        report.time(),
+                        state.hears());
+        received(from, delivered, Optional.of(content.routing()));
+        if (state.given().isPresent() && state.hears().contains(context.self)) {
+            handler.accept(
+                    new PeerMessage.Contacts(
+                            state.clock(),
+                            state.floor(),
+                            report.time(),
+                            state.hears(),
+                            state.given().get(),
+                            HybridTime.ZERO,
+                            false));
+        }
+        return delivered;
+    }
+
     /// Handles a report of the updates that a peer has.
-    void received(ReplicaId from, PeerMessage.Delivered abridged) {
+    ///
+    /// @param routing empty if the peer does not choose its sources
+    void received(ReplicaId from, PeerMessage.Delivered abridged, Optional<Routing> routing) {
         var membership = context.membership();
         var report =
                 new PeerMessage.Delivered(
@@ -341,7 +464,7 @@ final class PeerReports {
         context.removalDecision.told(from, report.hears(), membership);
         context.meet(from, report.clock());
         context.sentBounds().reached(from, report.time());
-        context.antiEntropy().acknowledged(from, report);
+        context.antiEntropy().acknowledged(from, report, routing);
         if (context.membership().contains(from)) {
             context.stability.report(
                     from,

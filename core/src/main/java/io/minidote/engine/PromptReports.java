@@ -55,6 +55,7 @@ final class PromptReports {
 
     void received(ReplicaId from, VectorClock clock) {
         if (context.membership().remains(from)) {
+            context.antiEntropy().learnt(from, clock);
             var published = context.published().clock();
             var open = questions.get(from);
             questions.put(
@@ -66,6 +67,11 @@ final class PromptReports {
         }
     }
 
+    /// Whether a client of a peer waits for this replica.
+    boolean isAsked() {
+        return !questions.isEmpty();
+    }
+
     /// Answers the questions for which the published view has news.
     void answer() {
         if (questions.isEmpty()) {
@@ -75,7 +81,7 @@ final class PromptReports {
         for (var member : List.copyOf(questions.keySet())) {
             var open = requireNonNull(questions.remove(member));
             if (!open.told().covers(published.meet(open.clock()))) {
-                reports.reportTo(member.name());
+                reports.reportTo(List.of(member.name()));
             }
             if (!published.covers(open.clock()) && context.membership().remains(member)) {
                 questions.put(member, new Question(open.clock(), published));

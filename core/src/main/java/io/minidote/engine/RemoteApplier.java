@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Durations;
 import io.minidote.broadcast.CausalBroadcast;
 import io.minidote.broadcast.CausalBroadcast.Arrival;
 import io.minidote.broadcast.CausalBroadcast.Receipt;
@@ -13,6 +14,7 @@ import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Evictor;
 import io.minidote.execution.Parts;
 import io.minidote.transaction.Transaction;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +45,9 @@ final class RemoteApplier {
     private long droppedForMemory;
 
     private boolean memoryFull;
+
+    /// Until this time the log counts as full, because a frame had no room.
+    private Instant logFullUntil = Instant.MIN;
 
     /// By origin, the latest frame whose elements had no room.
     private final Map<ReplicaId, Dot> refusedFrames = new TreeMap<>();
@@ -82,6 +87,15 @@ final class RemoteApplier {
         return !refusedFrames().isEmpty() || memoryFull && !evictor.admitsPeers();
     }
 
+    /// Whether neighbours can rely on this replica as an entry.
+    boolean isAccepting() {
+        return !context.hasEnded
+                && context.leave.isEmpty()
+                && !context.stateFetcher.isBusy()
+                && !lacksMemory()
+                && !context.steadyTime.isBefore(logFullUntil);
+    }
+
     /// The missing frames whose elements had no room.
     Collection<Dot> refusedFrames() {
         if (!refusedFrames.isEmpty()) {
@@ -102,15 +116,16 @@ final class RemoteApplier {
         var fresh = false;
         var arrivals = read(updates.frames());
         var isHeld = false;
+        var sender = updates.isForwarded() ? updates.origin() : from;
         var fetched = 0;
         for (var i = 0; i < arrivals.size(); i++) {
             if (i == fetched) {
                 fetched = fetch(arrivals, i);
             }
-            if (briefs.holdBehind(from, arrivals.get(i).frame())) {
+            if (briefs.holdBehind(sender, arrivals.get(i).frame())) {
                 isHeld = true;
             } else {
-                fresh |= receive(from, arrivals.get(i));
+                fresh |= receive(sender, arrivals.get(i));
             }
         }
         if (!fresh && !isHeld && from.equals(updates.origin())) {
@@ -202,7 +217,13 @@ final class RemoteApplier {
             dropped++;
             return false;
         }
-        if (!context.fits(bytes) || frame.first().replica().equals(context.self)) {
+        if (!context.fits(bytes)) {
+            logFullUntil =
+                    context.steadyTime.plus(
+                            Durations.times(context.settings.limits().retryAfter(), 3));
+            return false;
+        }
+        if (frame.first().replica().equals(context.self)) {
             return false;
         }
         if (!hasMemory()) {
@@ -217,7 +238,10 @@ final class RemoteApplier {
             return false;
         }
         switch (receipt) {
-            case DELIVERED, WAITING -> peerReports.countReceived(bytes);
+            case DELIVERED, WAITING -> {
+                peerReports.countReceived(bytes);
+                context.antiEntropy().taken(frame);
+            }
             case DUPLICATE, REFUSED, GAP, NO_ROOM -> {}
             case MALFORMED -> {
                 faults.heldOrigins.malformed(frame.first().replica());

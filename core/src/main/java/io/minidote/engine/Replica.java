@@ -31,8 +31,8 @@ import io.minidote.transaction.Transaction;
 import io.minidote.watch.ViewChanges;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// A replica as a function: [Input]s in, a list of [Action]s out.
@@ -112,7 +112,9 @@ public final class Replica {
         removalHandler =
                 new RemovalHandler(context, writer, leaveHandler, faultHandler.accusations);
         reissueHandler = new ReissueHandler(context, writer, writer.evictor);
-        peerReports = new PeerReports(context, writer, clientRequests, removalHandler);
+        peerReports =
+                new PeerReports(
+                        context, writer, clientRequests, removalHandler, faultHandler.accusations);
         promptReports = new PromptReports(context, peerReports);
         upgradeHandler = new UpgradeHandler(context, writer);
         joinHandler = new JoinHandler(context, writer, removalHandler, peerReports, upgradeHandler);
@@ -261,6 +263,7 @@ public final class Replica {
                 }
             }
             context.begin(remoteApplier::waits);
+            peerReports.sites.followMembers();
             expiryCollector.made(context.published());
         } else if (mergeHandler.hasHandedOver()) { // the node answers all requests
             inputs.stream().filter(Input.Persisted.class::isInstance).forEach(this::handle);
@@ -541,10 +544,12 @@ public final class Replica {
                 removalHandler.forgottenBy(envelope, remaining);
             }
         } else if (context.membership().isForgotten(from)) {
-            if (envelope.message() instanceof PeerMessage.Hello hello
-                    && context.published().membership().isForgotten(from)) {
-                removalHandler.hello(from, hello.phase());
+            if (context.published().membership().isForgotten(from)) {
+                envelope.message().greetsAs().ifPresent(phase -> removalHandler.hello(from, phase));
             }
+        } else if (envelope.message() instanceof PeerMessage.Sites(var sites)) {
+            context.joinDecision.nearDonors.told(
+                    sites, context.copies.rule().site(), context.steadyTime);
         } else if (envelope.message() instanceof PeerMessage.Hello hello) {
             joinHandler.hello(envelope, hello);
             failover.received(from, hello);
@@ -557,7 +562,10 @@ public final class Replica {
 
     private void receive(ReplicaId from, PeerMessage message) {
         switch (message) {
-            case PeerMessage.Hello _, PeerMessage.Compare _, PeerMessage.OfFailover _ -> {}
+            case PeerMessage.Hello _,
+                    PeerMessage.Sites _,
+                    PeerMessage.Compare _,
+                    PeerMessage.OfFailover _ -> {}
             case PeerMessage.Accepts accepts -> upgradeHandler.accepts(from, accepts);
             case PeerMessage.AskToJoin(var brings) -> {
                 joinHandler.join(from, brings);
@@ -566,9 +574,22 @@ public final class Replica {
             case PeerMessage.Updates updates -> remoteApplier.updates(from, updates);
             case PeerMessage.Brief brief -> remoteApplier.brief(from, brief);
             case PeerMessage.Delivered report -> {
-                peerReports.received(from, report);
+                peerReports.received(from, report, Optional.empty());
                 acknowledgements.answerReady();
             }
+            case PeerMessage.Report report -> {
+                peerReports
+                        .received(
+                                from,
+                                report,
+                                it -> receive(new Envelope(from, context.cluster(), it)))
+                        .ifPresent(delivered -> failover.received(from, delivered));
+                acknowledgements.answerReady();
+            }
+            case PeerMessage.Overdue(var holder, var events) ->
+                    context.antiEntropy().learnt(holder, events);
+            case PeerMessage.AskToRelay ask -> peerReports.relayed.answer(from, ask);
+            case PeerMessage.Relayed reports -> peerReports.relayed.received(from, reports);
             case PeerMessage.AskForReport(var clock) -> promptReports.received(from, clock);
             case PeerMessage.Contacts contacts -> {
                 peerReports.received(from, contacts);
@@ -663,6 +684,7 @@ public final class Replica {
         context.copies.release();
         clientRequests.afterPublish();
         push();
+        route();
         promptReports.ask(context.copies.awaited());
         promptReports.ask(acknowledgements.awaited());
         promptReports.answer();
@@ -683,7 +705,19 @@ public final class Replica {
                 pushPause.pushed(context.steadyTime);
             }
         }
+        context.antiEntropy().published(context.published().clock());
         context.antiEntropy().pump();
+    }
+
+    private void route() {
+        peerReports.sites.followMembers();
+        context.antiEntropy()
+                .routes()
+                .forward(!failover.isStopping() && remoteApplier.isAccepting());
+        context.antiEntropy()
+                .reviewRoutes(
+                        context.broadcast::taken,
+                        promptReports.isAsked() || failover.hasBarriers());
     }
 
     /// The status after the latest step. [Input.Inspect] also waits until that is on disk.
@@ -703,7 +737,7 @@ public final class Replica {
                 context.stability.stable(),
                 context.hybridClock.last(),
                 context.antiEntropy().peers(),
-                new TreeMap<>(),
+                context.antiEntropy().routes().sources(membership.remaining()),
                 context.broadcast.waiting(),
                 context.broadcast.waitingBytes(),
                 clientRequests.waiting() + acknowledgements.waiting(),

@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Routes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -93,6 +94,7 @@ final class StrongHandler implements Writer.StrongPath {
                             ? "this replica has ended"
                             : "the group of strong keys was ended or restarted");
             participant = null;
+            context.antiEntropy().routes().led(null);
         }
         if (participant == null && group != null && context.serves()) {
             participant = new Participant(host, group);
@@ -117,7 +119,16 @@ final class StrongHandler implements Writer.StrongPath {
                     of(status.group())
                             .ifPresent(it -> {
                                 it.changed(status);
-                                context.antiEntropy().led(status.group(), status.leader());
+                                context.antiEntropy()
+                                        .routes()
+                                        .led(
+                                                status.leader()
+                                                        .map(leader ->
+                                                                new Routes.Group(
+                                                                        status.group(),
+                                                                        leader,
+                                                                        status::votes))
+                                                        .orElse(null));
                             });
             case Input.ChangeRule(var id, var rule, var adds) ->
                     context.reply(id, rules.change(rule, adds));

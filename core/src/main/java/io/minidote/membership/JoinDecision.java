@@ -43,6 +43,8 @@ public final class JoinDecision {
 
     private record Heard(ReplicaId from, long cluster, PeerMessage.Hello hello, Instant at) {}
 
+    public final NearDonors nearDonors;
+
     private final ReplicaId self;
     private final Seeds seeds;
     private final boolean startedOver;
@@ -89,6 +91,7 @@ public final class JoinDecision {
         this.self = self;
         this.silentAfter = silentAfter;
         this.seeds = seeds;
+        nearDonors = new NearDonors(self, silentAfter);
         this.startedOver = startedOver;
         names = new TreeSet<>(peers);
         names.add(self.name());
@@ -226,9 +229,13 @@ public final class JoinDecision {
             Instant now) {
         forgetSilent(now);
         var cluster = membership.cluster() == 0 ? adopted : membership.cluster();
-        var complete = heardIn(cluster, Phase.COMPLETE);
+        var complete = heardIn(cluster, Phase.COMPLETE).stream().map(Heard::from).toList();
         if (!complete.isEmpty()) {
-            return new Step.Ask(complete.get(attempts++ % complete.size()).from());
+            var donors =
+                    phase == Phase.EMPTY ? nearDonors.among(complete, takesState, now) : complete;
+            return donors.isEmpty()
+                    ? new Step.Wait("waiting for a member at the site " + nearDonors.site())
+                    : new Step.Ask(donors.get(attempts++ % donors.size()));
         }
         if (phase == Phase.EMPTY && takesState) {
             return new Step.Wait("joining the cluster");

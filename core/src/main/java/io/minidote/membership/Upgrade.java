@@ -1,6 +1,7 @@
 package io.minidote.membership;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
@@ -54,7 +55,7 @@ public record Upgrade(
         MemberSites sites) {
 
     /// The format level of this release. The first release has 0.
-    public static final int LEVEL = 5;
+    public static final int LEVEL = Capability.ROUTES.level();
 
     /// Holds the announcements; reserved for them.
     public static final Bytes BUCKET = Bytes.of("minidote:releases");

@@ -206,9 +206,10 @@ public final class Host {
         context.holdSend(to.name(), message);
     }
 
-    /// Sends delivered transactions of the group once they are on disk.
+    /// Sends delivered transactions of the group once they are on disk. A member with routes
+    /// subscribes to them instead.
     void push(ReplicaId to, List<Frame> frames) {
-        if (!context.sentBounds().mayGive(to)) {
+        if (!context.sentBounds().mayGive(to) || context.antiEntropy().hasRoutes(to)) {
             return;
         }
         sendPersisted(to, updates(frames));

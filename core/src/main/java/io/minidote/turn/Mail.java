@@ -30,13 +30,16 @@ public sealed interface Mail {
         /// The message as its sender would send it now: meanwhile its clock has gone on.
         public Input.Received asOf(long now) {
             var envelope = input.envelope();
-            return envelope.message() instanceof PeerMessage.TimeOfDay time
-                    ? new Input.Received(
-                            new Envelope(
-                                    envelope.from(),
-                                    envelope.cluster(),
-                                    time.after(Duration.ofNanos(now - at))))
-                    : input;
+            var message =
+                    switch (envelope.message()) {
+                        case PeerMessage.TimeOfDay time -> time.after(Duration.ofNanos(now - at));
+                        case PeerMessage.Report report -> report.after(Duration.ofNanos(now - at));
+                        default -> null;
+                    };
+            return message == null
+                    ? input
+                    : new Input.Received(
+                            new Envelope(envelope.from(), envelope.cluster(), message));
         }
     }
 

@@ -74,7 +74,7 @@ class AntiEntropyTest {
 
     private static String describe(PeerMessage message) {
         return switch (message) {
-            case PeerMessage.Updates(var origin, var frames, var end) ->
+            case PeerMessage.Updates(var origin, var frames, var end, _) ->
                     "%s %d..%d%s"
                             .formatted(
                                     origin.name(),
@@ -111,7 +111,8 @@ class AntiEntropyTest {
                         clock,
                         VectorClock.EMPTY,
                         HybridTime.ZERO,
-                        Collections.emptySortedSet()));
+                        Collections.emptySortedSet()),
+                Optional.empty());
     }
 
     private static VectorClock clock(long self, long other) {
@@ -332,7 +333,7 @@ class AntiEntropyTest {
     void transactionsOfTheGroupArePulledOnlyIfItsLeaderDoesNotSendThem() {
         tick(0, clock(0, 0));
         antiEntropy.heard(PEER);
-        antiEntropy.led(OTHER, Optional.of(PEER));
+        antiEntropy.routes().led(new Routes.Group(OTHER, PEER, PEER::equals));
         tick(5_000, clock(0, 0));
         acknowledge(PEER, clock(0, 9));
         tick(5_010, clock(0, 4));
@@ -368,7 +369,8 @@ class AntiEntropyTest {
                         clock(0, 9),
                         VectorClock.EMPTY,
                         HybridTime.ZERO,
-                        new TreeSet<>(List.of(OTHER))));
+                        new TreeSet<>(List.of(OTHER))),
+                Optional.empty());
         tick(900, clock(0, 4));
         assertThat(out).isEmpty();
         tick(1_000, clock(0, 4));

@@ -53,7 +53,7 @@ class FaultyMembersTest extends RemovalScenario {
                     }
                     var content =
                             switch (message.content()) {
-                                case PeerMessage.Updates(var origin, var frames, var end) ->
+                                case PeerMessage.Updates(var origin, var frames, var end, _) ->
                                         new PeerMessage.Updates(origin, changed.apply(frames), end);
                                 case PeerMessage.Brief(var origin, var frames) ->
                                         new PeerMessage.Brief(origin, changed.apply(frames));

@@ -132,7 +132,7 @@ final class FlightRecorder {
 
     private static Entry received(Envelope envelope) {
         return switch (envelope.message()) {
-            case PeerMessage.Updates(var origin, var frames, var end) ->
+            case PeerMessage.Updates(var origin, var frames, var end, _) ->
                     Entry.of(
                             "received from",
                             envelope.from(),

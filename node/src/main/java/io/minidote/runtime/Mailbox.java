@@ -123,6 +123,7 @@ public final class Mailbox {
             case PeerMessage.Updates _,
                     PeerMessage.Brief _,
                     PeerMessage.Delivered _,
+                    PeerMessage.Report _,
                     PeerMessage.AskForReport _,
                     PeerMessage.OfFailover _,
                     PeerMessage.Consensus _ ->
@@ -174,7 +175,8 @@ public final class Mailbox {
         var message = received.envelope().message();
         return message instanceof PeerMessage.Updates
                 || message instanceof PeerMessage.Brief
-                || message instanceof PeerMessage.Delivered;
+                || message instanceof PeerMessage.Delivered
+                || message instanceof PeerMessage.Report;
     }
 
     /// Whether there are only a few requests, all of them brief, and a few small messages, and the
@@ -216,7 +218,11 @@ public final class Mailbox {
                 && updates.frames().size() > 1) {
             offerInPortions(message.envelope(), updates);
         } else {
-            offer(message, length, content instanceof PeerMessage.TimeOfDay);
+            offer(
+                    message,
+                    length,
+                    content instanceof PeerMessage.TimeOfDay
+                            || content instanceof PeerMessage.Report report && report.isIdle());
         }
     }
 
@@ -234,7 +240,8 @@ public final class Mailbox {
                         new PeerMessage.Updates(
                                 updates.origin(),
                                 List.copyOf(frames.subList(from, to)),
-                                isLast && updates.end());
+                                isLast && updates.end(),
+                                updates.isForwarded());
                 offer(
                         new Input.Received(
                                 new Envelope(envelope.from(), envelope.cluster(), portion)),

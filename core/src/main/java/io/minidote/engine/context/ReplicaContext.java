@@ -596,7 +596,7 @@ public final class ReplicaContext {
 
         @Override
         public VectorClock reportedBy(ReplicaId peer) {
-            return antiEntropy().reportedBy(peer);
+            return antiEntropy().reported(peer);
         }
 
         @Override

@@ -80,6 +80,11 @@ public final class FailoverHandler {
         return isStopping;
     }
 
+    /// Whether new connections wait.
+    public boolean hasBarriers() {
+        return !barriers.isEmpty();
+    }
+
     public boolean isIdle() {
         return !context.isCatchingUp
                 && longCatchUp.current() == null
@@ -191,8 +196,14 @@ public final class FailoverHandler {
             relays.received(from, reach);
         } else {
             if (message instanceof PeerMessage.Delivered report
-                    && !context.delivered().covers(report.clock())) {
+                            && !context.delivered().covers(report.clock())
+                    || message instanceof PeerMessage.Overdue
+                    || message instanceof PeerMessage.Updates updates
+                            && updates.isForwarded()
+                            && !overdue.isEmpty()) {
                 nextLook = Instant.MIN;
+            } else if (message instanceof PeerMessage.ShownClock(_, var clock)) {
+                context.antiEntropy().learnt(from, clock);
             }
             barriers.received(from, message, latestRound);
             if (catchUp != null) {

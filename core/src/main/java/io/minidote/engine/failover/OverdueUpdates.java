@@ -10,8 +10,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The updates that a peer has reported and this replica lacks, while their origin is quiet. They
-/// are the first sign that the origin has lost power or is frozen: the link needs seconds to
-/// notice.
+/// are the first sign that the origin or its entry has lost power or is frozen: the link needs
+/// seconds to notice.
 final class OverdueUpdates {
     /// Updates that don't arrive within this number of greetings no longer hold clients up.
     private static final int STUCK_AFTER = 5;
@@ -49,14 +49,16 @@ final class OverdueUpdates {
 
     void look(List<ReplicaId> members) {
         var answering = presence.answering();
+        var routes = context.antiEntropy().routes();
         overdue.clear();
         lacks.keySet().retainAll(members);
         suspects.removeIf(origin -> !members.contains(origin) || !presence.isQuiet(origin));
         for (var origin : members) {
+            var isForwarded = routes.isForwarded(origin);
             var counter = context.published().clock().get(origin);
             if (answering.stream()
                     .noneMatch(peer ->
-                            !peer.equals(origin)
+                            (isForwarded || !peer.equals(origin))
                                     && context.antiEntropy().reported(peer).get(origin)
                                             > counter)) {
                 lacks.remove(origin);
@@ -67,9 +69,12 @@ final class OverdueUpdates {
                 lack = new Lack(counter, presence.now());
                 lacks.put(origin, lack);
             }
-            if (presence.isQuiet(origin) && !presence.isOlder(lack.since(), STUCK_AFTER)) {
+            var isQuiet = isForwarded ? routes.isQuiet(origin) : presence.isQuiet(origin);
+            if (isQuiet && !presence.isOlder(lack.since(), STUCK_AFTER)) {
                 overdue.add(origin);
-                suspects.add(origin);
+                if (presence.isQuiet(origin)) {
+                    suspects.add(origin);
+                }
             }
         }
     }

@@ -1,0 +1,393 @@
+package io.minidote.broadcast;
+
+import io.minidote.base.Durations;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/// Chooses the _source_ of each origin: the peer that sends its transactions to this replica.
+///
+/// One member of a site, the _entry_, gets the transactions of a distant origin from that origin.
+/// It announces that, and is the source of its neighbours. Without an entry, the members step in
+/// one after the other by their [Topology#ranking]. Of two entries, the later one yields. The first
+/// takes over only when it has caught up, so a backlog crosses once.
+///
+/// A route decides cost, never correctness: the [Puller] fetches the transactions that no source
+/// sends.
+public final class Routes {
+    /// A peer without a report for this number of greetings is not reachable.
+    private static final int SILENT_AFTER = 3;
+
+    /// Later members of a ranking wait no longer than this one.
+    private static final int LAST_TURN = 4;
+
+    /// While a client waits for up to this number of events, a source gets less time.
+    private static final int FEW_EVENTS = 1_024;
+
+    /// Maximum time for which a source can excuse a delay, as a multiple of [Transit#patience].
+    static final int MOST_WAITS = 30;
+
+    /// The group of strong keys. Its voters get its transactions by the consensus.
+    public record Group(ReplicaId origin, ReplicaId leader, Predicate<ReplicaId> votes) {}
+
+    private final ReplicaId self;
+    private final ExchangeLimits limits;
+    private final Map<ReplicaId, PeerExchange> peers;
+    private final Transit transit;
+    private final Predicate<ReplicaId> waits;
+
+    /// The time in which an announcement reaches the neighbours.
+    private final Duration moment;
+
+    /// By origin. An origin without a route is its own source.
+    private final Map<ReplicaId, Route> routes = new TreeMap<>();
+
+    /// The results of [#routingFor] since the latest change.
+    private final Map<ReplicaId, Routing> routings = new HashMap<>(); // never iterated
+
+    private Topology topology;
+    private @Nullable Group group;
+    private boolean forwards = true;
+    private boolean hasNews;
+
+    private Instant now = Instant.EPOCH;
+    private Instant reviewed = Instant.EPOCH;
+    private Instant nextReview = Instant.MIN;
+
+    /// The time since which any peer has been reachable.
+    private @Nullable Instant inContact;
+
+    Routes(
+            ReplicaId self,
+            ExchangeLimits limits,
+            Map<ReplicaId, PeerExchange> peers,
+            Transit transit,
+            Predicate<ReplicaId> waits) {
+        this.self = self;
+        this.limits = limits;
+        this.peers = peers;
+        this.transit = transit;
+        this.waits = waits;
+        moment = Durations.times(limits.reportEvery(), 2);
+        topology = new Topology(self, "", new TreeMap<>());
+    }
+
+    // --- inputs
+
+    public void use(Topology next) {
+        topology = next;
+        var origins = new TreeSet<>(topology.peers());
+        origins.removeIf(peer -> topology.neighbours().isEmpty() || topology.isNeighbour(peer));
+        if (group != null
+                && (topology.contains(group.leader())
+                        || !topology.neighbours().isEmpty() && group.votes().test(self))) {
+            origins.add(group.origin());
+        }
+        routes.keySet().retainAll(origins);
+        for (var origin : origins) {
+            routes.computeIfAbsent(origin, _ -> new Route(origin, limits)).ranking =
+                    topology.ranking(origin);
+        }
+        changed();
+        reviewSoon();
+    }
+
+    /// @param led null while no group has a leader
+    public void led(@Nullable Group led) {
+        group = led;
+        use(topology);
+    }
+
+    /// See [Routing#forwards].
+    public void forward(boolean isOn) {
+        if (forwards != isOn) {
+            forwards = isOn;
+            changed();
+            reviewSoon();
+        }
+    }
+
+    void tick(Instant now) {
+        this.now = now;
+    }
+
+    void reviewSoon() {
+        nextReview = Instant.MIN;
+    }
+
+    /// Notes a new transaction.
+    ///
+    /// @return whether this replica is the entry of its origin for any neighbour
+    boolean arrived(Frame frame) {
+        var route = routes.get(frame.first().replica());
+        if (route == null) {
+            return false;
+        }
+        route.arrived(frame, now);
+        return route.isEntry && !topology.neighbours().isEmpty();
+    }
+
+    // --- the choice
+
+    boolean isDue() {
+        return !routes.isEmpty() && !now.isBefore(nextReview);
+    }
+
+    /// @param known the events that the peers have together
+    /// @param isAwaited whether a client waits for transactions of peers
+    void review(VectorClock taken, VectorClock known, boolean isAwaited) {
+        // A pause of this replica is no fault of its sources.
+        var passed = Collections.min(List.of(Duration.between(reviewed, now), moment));
+        reviewed = now;
+        nextReview = now.plus(limits.reportEvery());
+        if (topology.peers().stream().noneMatch(this::reaches)) {
+            inContact = null;
+        } else if (inContact == null) {
+            inContact = now;
+        }
+        var forwarding = new TreeMap<ReplicaId, PeerExchange>();
+        for (var neighbour : topology.neighbours()) {
+            var peer = peers.get(neighbour);
+            if (peer != null && peer.routing.forwards() && reaches(neighbour)) {
+                forwarding.put(neighbour, peer);
+            }
+        }
+        for (var route : routes.values()) {
+            var has = taken.get(route.origin);
+            var isCurrent =
+                    route.follow(has, known.get(route.origin), passed)
+                            && isOver(route.chosen, limits.retryAfter());
+            avoidIfLagging(route, isAwaited && known.get(route.origin) - has <= FEW_EVENTS);
+            assign(route, choose(route, forwarding, has, isCurrent));
+        }
+    }
+
+    private void avoidIfLagging(Route route, boolean isAwaited) {
+        var source = route.source;
+        if (source == null || route.isEntry || !forwards || waits.test(route.origin)) {
+            route.excuse();
+            return;
+        }
+        var patience = transit.patience(source.name());
+        if (isDelayed(route.origin, source)) {
+            patience = Durations.times(patience, MOST_WAITS);
+        } else if (isAwaited && isOver(route.chosen, patience)) {
+            patience = Durations.times(moment, 2);
+        }
+        if (route.isStarvedFor(patience)) {
+            route.avoid(source, now);
+        }
+    }
+
+    /// @param forwarding the neighbours that can be sources
+    /// @param has the events of the origin that are here
+    /// @param isCurrent whether a change of the source would repeat only a few transactions
+    private @Nullable ReplicaId choose(
+            Route route, Map<ReplicaId, PeerExchange> forwarding, long has, boolean isCurrent) {
+        var origin = route.origin;
+        var sender = sender(origin);
+        var vacant = Objects.requireNonNullElse(route.vacant, now);
+        route.vacant = null;
+        if (votes(origin, self)
+                || topology.neighbours().isEmpty()
+                || topology.isNeighbour(sender)) {
+            return sender;
+        }
+        var candidates = new ArrayList<PeerExchange>();
+        var rank = 0;
+        for (var member : route.ranking) {
+            var peer = forwarding.get(member);
+            if (member.equals(self)) {
+                rank = candidates.size();
+            } else if (peer != null && !route.avoids(member, now)) {
+                candidates.add(peer);
+            }
+        }
+        rank = forwards ? rank : candidates.size();
+        var canEnter = reaches(sender);
+        for (var i = 0; i < candidates.size(); i++) {
+            var entry = candidates.get(i);
+            if (entry.routing.entered().contains(origin)) {
+                var precedes = canEnter && rank <= i && !votes(origin, entry.id);
+                return precedes && (route.isEntry || isCurrent && rank == 0) ? sender : entry.id;
+            }
+        }
+        if (canEnter && route.isEntry) {
+            return sender;
+        }
+        if (canEnter) {
+            route.vacant = vacant;
+            var ahead = candidates.stream().filter(it -> it.has(origin) > has).findFirst();
+            if (ahead.isPresent()) {
+                return ahead.get().id;
+            }
+            if (isOver(vacant, Durations.times(moment, Math.min(rank, LAST_TURN)))
+                    && !awaitsNeighbours()) {
+                return sender;
+            }
+        }
+        return rank == 0 ? null : candidates.getFirst().id;
+    }
+
+    /// After an outage, connections return one by one. A neighbour may have the whole backlog.
+    private boolean awaitsNeighbours() {
+        return inContact != null
+                && !isOver(inContact, limits.retryAfter())
+                && topology.neighbours().stream().noneMatch(this::reaches);
+    }
+
+    private void assign(Route route, @Nullable ReplicaId source) {
+        var sender = sender(route.origin);
+        var isEntry = sender.equals(source);
+        var isDelayed =
+                isEntry
+                        && isOver(route.arrived, moment)
+                        && (waits.test(route.origin) || transit.isArrivingInPieces(sender.name()));
+        if (!Objects.equals(source, route.source)) {
+            route.source = source;
+            route.chosen = now;
+            route.excuse();
+            changed();
+        }
+        if (isEntry != route.isEntry || isDelayed != route.isDelayed) {
+            route.isEntry = isEntry;
+            route.isDelayed = isDelayed;
+            changed();
+        }
+    }
+
+    private void changed() {
+        routings.clear();
+        hasNews = true;
+    }
+
+    private boolean votes(ReplicaId origin, ReplicaId member) {
+        return group != null && group.origin().equals(origin) && group.votes().test(member);
+    }
+
+    private boolean isOver(Instant since, Duration time) {
+        return !now.isBefore(since.plus(time));
+    }
+
+    // --- results
+
+    public Topology topology() {
+        return topology;
+    }
+
+    /// Whether a peer is connected, and has lately sent a report or data.
+    public boolean reaches(ReplicaId member) {
+        var peer = peers.get(member);
+        return peer != null
+                && peer.connected
+                && peer.reported.isPresent()
+                && (!isOver(peer.reported.get(), Durations.times(limits.helloEvery(), SILENT_AFTER))
+                        || transit.isArriving(member.name()));
+    }
+
+    /// The member at which the transactions of an origin begin: the origin, or the leader.
+    ReplicaId sender(ReplicaId origin) {
+        return group != null && group.origin().equals(origin) ? group.leader() : origin;
+    }
+
+    @Nullable ReplicaId source(ReplicaId origin) {
+        var route = routes.get(origin);
+        return route == null ? sender(origin) : route.source;
+    }
+
+    /// The connected source of each of these origins, and of the group.
+    public SortedMap<ReplicaId, ReplicaId> sources(Collection<ReplicaId> members) {
+        var sources = new TreeMap<ReplicaId, ReplicaId>();
+        Stream.concat(members.stream(), Stream.ofNullable(group).map(Group::origin))
+                .forEach(origin ->
+                        Optional.ofNullable(source(origin))
+                                .map(peers::get)
+                                .filter(peer -> peer.connected)
+                                .ifPresent(peer -> sources.put(origin, peer.id)));
+        return sources;
+    }
+
+    /// Whether the transactions of an origin come through a neighbour.
+    public boolean isForwarded(ReplicaId origin) {
+        var route = routes.get(origin);
+        return route != null && route.source != null && !route.isEntry;
+    }
+
+    /// Whether an origin with a route has had no new transaction for two intervals of reports, and
+    /// none is arriving.
+    public boolean isQuiet(ReplicaId origin) {
+        var route = routes.get(origin);
+        return route != null
+                && isOver(route.arrived, moment)
+                && (route.source == null || !isDelayed(origin, route.source));
+    }
+
+    boolean isDelayed(ReplicaId origin, ReplicaId source) {
+        var peer = peers.get(source);
+        return peer != null && peer.routing.delayed().contains(origin)
+                || transit.isArrivingInPieces(source.name());
+    }
+
+    /// Whether an origin is about to get a source, or has a new one.
+    boolean isChanging(ReplicaId origin) {
+        var route = routes.get(origin);
+        return route != null
+                && (route.vacant != null
+                        || route.source != null
+                                && !isOver(route.chosen, transit.patience(route.source.name())));
+    }
+
+    boolean isIdle() {
+        return routes.values().stream().allMatch(route -> route.vacant == null);
+    }
+
+    /// Whether a result of [#routingFor] may have changed since the last call.
+    public boolean takeNews() {
+        var had = hasNews;
+        hasNews = false;
+        return had;
+    }
+
+    public Routing routingFor(ReplicaId peer) {
+        return routings.computeIfAbsent(
+                peer,
+                _ -> {
+                    var wanted =
+                            origins(route ->
+                                    peer.equals(route.source) && !votes(route.origin, self));
+                    if (!routes.containsKey(peer)) {
+                        wanted.add(peer);
+                    }
+                    var isNear = topology.isNeighbour(peer);
+                    return new Routing(
+                            wanted,
+                            origins(route -> isNear && route.isEntry),
+                            origins(route -> isNear && route.isDelayed),
+                            forwards);
+                });
+    }
+
+    private SortedSet<ReplicaId> origins(Predicate<Route> filter) {
+        return routes.values().stream()
+                .filter(filter)
+                .map(route -> route.origin)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+}

@@ -1,0 +1,107 @@
+package io.minidote.codec;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Routing;
+import io.minidote.broadcast.Stability;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.ReplicaId;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Encodes and decodes the messages of [PeerMessage.OfRoutes].
+final class RouteCodec {
+    static final int REPORT = 91;
+    static final int OVERDUE = 92;
+    static final int ASK_TO_RELAY = 93;
+    static final int RELAYED = 94;
+    static final int SITES = 95;
+
+    private RouteCodec() {}
+
+    static void write(PeerMessage.OfRoutes message, CausalWriter out) {
+        switch (message) {
+            case PeerMessage.Report report -> {
+                out.writeByte(REPORT);
+                writeReport(report, out);
+            }
+            case PeerMessage.Overdue(var holder, var events) -> {
+                out.writeByte(OVERDUE);
+                out.writeReplica(holder);
+                out.writeClock(events);
+            }
+            case PeerMessage.AskToRelay(var members) -> {
+                out.writeByte(ASK_TO_RELAY);
+                PeerCodec.writeReplicas(members, out);
+            }
+            case PeerMessage.Relayed(var reports) -> {
+                out.writeByte(RELAYED);
+                PeerCodec.writeReplicas(reports.navigableKeySet(), out);
+                for (var report : reports.values()) {
+                    out.writeClock(report.clock());
+                    out.writeClockChanges(report.clock(), report.floor());
+                    out.writeTime(report.time());
+                }
+            }
+            case PeerMessage.Sites(var sites) -> {
+                out.writeByte(SITES);
+                PeerCodec.writeReplicas(sites.navigableKeySet(), out);
+                sites.values().forEach(out::writeText);
+            }
+        }
+    }
+
+    private static void writeReport(PeerMessage.Report report, CausalWriter out) {
+        out.writeInt(report.number());
+        out.writeVarint(Integer.toUnsignedLong(report.number() - report.base()));
+        out.writeInt(report.confirmed());
+        out.writeTime(report.time());
+        out.writeBoolean(report.greeting().isPresent());
+        report.greeting().ifPresent(time -> PeerCodec.writeTimeOfDay(time, out));
+        out.writeBoolean(report.routing().isPresent());
+        report.routing()
+                .ifPresent(routing -> {
+                    PeerCodec.writeReplicas(routing.wanted(), out);
+                    PeerCodec.writeReplicas(routing.entered(), out);
+                    PeerCodec.writeReplicas(routing.delayed(), out);
+                    out.writeBoolean(routing.forwards());
+                });
+        out.writeBytes(report.changes());
+    }
+
+    static PeerMessage.Report readReport(CausalReader in) {
+        var number = in.readInt();
+        return new PeerMessage.Report(
+                number,
+                number - (int) in.readVarint(0xFFFF_FFFFL, "the distance of a base"),
+                in.readInt(),
+                in.readTime(),
+                in.readBoolean() ? Optional.of(PeerCodec.readTimeOfDay(in)) : Optional.empty(),
+                in.readBoolean() ? Optional.of(readRouting(in)) : Optional.empty(),
+                in.readBytes());
+    }
+
+    private static Routing readRouting(CausalReader in) {
+        return new Routing(
+                PeerCodec.readReplicas(in),
+                PeerCodec.readReplicas(in),
+                PeerCodec.readReplicas(in),
+                in.readBoolean());
+    }
+
+    static PeerMessage.Relayed readRelayed(CausalReader in) {
+        var reports = new TreeMap<ReplicaId, Stability.Report>();
+        for (var member : PeerCodec.readReplicas(in)) {
+            var clock = in.readClock();
+            reports.put(
+                    member, new Stability.Report(clock, in.readClockChanges(clock), in.readTime()));
+        }
+        return new PeerMessage.Relayed(reports);
+    }
+
+    static PeerMessage.Sites readSites(CausalReader in) {
+        var sites = new TreeMap<ReplicaId, String>();
+        PeerCodec.readReplicas(in).forEach(member -> sites.put(member, in.readText()));
+        return new PeerMessage.Sites(sites);
+    }
+}
