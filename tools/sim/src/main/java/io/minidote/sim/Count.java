@@ -87,6 +87,8 @@ public enum Count {
     TURN_CUT,
     PIPELINED,
     PUSHES_PACED,
+    UPDATES_FORWARDED,
+    ROUTE_ALTERED,
     SESSION_MOVED,
     UPDATED,
     READ,

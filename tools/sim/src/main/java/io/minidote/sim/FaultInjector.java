@@ -66,7 +66,7 @@ final class FaultInjector {
         if (run.is(Setup.Kind.ONLY_SLOW)) {
             calmMicros = 0;
             joinAndCut();
-        } else if (run.is(Setup.Kind.ONLY_RESTARTS)) {
+        } else if (run.is(Setup.Kind.ONLY_RESTARTS) || run.is(Setup.Kind.ONLY_SITES)) {
             calmMicros = 0;
         } else if (run.is(Setup.Kind.DRAWN)) {
             calmMicros = chance.pick(List.of(60_000L, 150_000L, 400_000L));

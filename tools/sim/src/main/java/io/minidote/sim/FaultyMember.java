@@ -23,6 +23,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
@@ -46,17 +47,34 @@ final class FaultyMember {
     private final List<SimulatedNode> others;
     private boolean isWriting = true;
 
-    FaultyMember(Run run, Nodes nodes, Network network, Chance chance) {
+    private FaultyMember(
+            Run run, Nodes nodes, Network network, Chance chance, SimulatedNode faulty) {
         this.run = run;
         this.nodes = nodes;
         this.network = network;
         this.chance = chance;
-        faulty = nodes.pick(chance);
+        this.faulty = faulty;
         others = nodes.without(faulty);
     }
 
     /// @param pass lets a number of microseconds pass
-    void act(MemberFault fault, LongConsumer pass) {
+    static void act(Run run, Nodes nodes, Network network, MemberFault fault, LongConsumer pass) {
+        var chance = new Chance(run.setup.seed() + 9).split();
+        var faulty = nodes.pick(chance);
+        if (fault == MemberFault.WITHHELD_UPDATES) {
+            faulty = entry(run, nodes).orElse(faulty);
+        }
+        new FaultyMember(run, nodes, network, chance, faulty).act(fault, pass);
+    }
+
+    /// A node that is the source of another origin.
+    private static Optional<SimulatedNode> entry(Run run, Nodes nodes) {
+        return nodes.stream()
+                .filter(node -> run.sites.latestEntry.equals(Optional.of(node.name())))
+                .findFirst();
+    }
+
+    private void act(MemberFault fault, LongConsumer pass) {
         run.tell(new Event.TurnedFaulty(faulty.self(), fault));
         keepWriting();
         pass.accept(chance.between(0, PAUSE_MICROS));
@@ -87,6 +105,11 @@ final class FaultyMember {
             case POISONED_EFFECT ->
                     others.forEach(
                             node -> node.hintAtEachStart(new Input.Poison(Bytes.of(MARKED))));
+            case WITHHELD_UPDATES ->
+                    network.withhold(sent ->
+                            sent.from().equals(faulty.self())
+                                    && sent.message() instanceof PeerMessage.Updates updates
+                                    && !updates.origin().equals(sent.from()));
             case FALSE_REPORT -> lie(victim, chance.pick(List.of(1, 40)));
         }
         write(faulty, MARKED);
@@ -136,8 +159,13 @@ final class FaultyMember {
                 !receivers.contains(to)
                         ? message
                         : switch (message) {
-                            case PeerMessage.Updates(var origin, var frames, var end) ->
-                                    new PeerMessage.Updates(origin, replaced(frames, text), end);
+                            case PeerMessage.Updates(
+                                            var origin,
+                                            var frames,
+                                            var end,
+                                            var isForwarded) ->
+                                    new PeerMessage.Updates(
+                                            origin, replaced(frames, text), end, isForwarded);
                             case PeerMessage.Brief(var origin, var frames) ->
                                     new PeerMessage.Brief(origin, replaced(frames, text));
                             default -> message;

@@ -368,7 +368,7 @@ public final class Measurement {
             sum(envelope.message()).add(writtenBytes);
         }
         switch (envelope.message()) {
-            case PeerMessage.Updates(var origin, var frames, _)
+            case PeerMessage.Updates(var origin, var frames, _, _)
                     when origin.equals(envelope.from()) ->
                     node(origin.name()).countSent(frames);
             case PeerMessage.Brief(var origin, var frames) -> node(origin.name()).countSent(frames);

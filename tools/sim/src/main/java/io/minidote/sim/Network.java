@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /// The links between nodes. Each direction loses, repeats, reorders and delays messages by itself,
 /// and can be cut. The network carries sealed bytes and alters some of them. Chunks of states have
@@ -27,6 +28,7 @@ final class Network {
     private static final long LATE_MICROS = 1_500_000;
     private static final long SLOW_MICROS = 400_000;
     private static final int FIRST_MESSAGE_OF_LEVEL_FIVE = 70;
+    private static final int FIRST_MESSAGE_OF_LEVEL_SIX = 90;
 
     /// One direction of a link.
     private static final class Direction {
@@ -55,6 +57,7 @@ final class Network {
     private final Map<String, Long> lastSent = new LinkedHashMap<>();
 
     private BiFunction<SimulatedNode, PeerMessage, PeerMessage> tampering = (_, message) -> message;
+    private Predicate<Envelope> isWithheld = _ -> false;
     private Optional<SlowLinks> slowLinks = Optional.empty();
     private double loss;
     private double repetition;
@@ -92,7 +95,7 @@ final class Network {
 
     /// Whether messages keep their order, and none arrives after the end of its sender.
     private boolean isLikeTcp() {
-        return run.is(Setup.Kind.ONLY_RESTARTS);
+        return run.is(Setup.Kind.ONLY_RESTARTS) || run.is(Setup.Kind.ONLY_SITES);
     }
 
     /// Gives all links a bandwidth and a queue.
@@ -153,13 +156,13 @@ final class Network {
             disturb(0);
             return;
         }
-        if (chance.percent(loss)) {
+        if (chance.percent(loss) || isWithheld.test(envelope)) {
             run.tally.add(Count.MESSAGE_LOST);
             disturb(0);
             return;
         }
         lastSent.put(from, run.agenda.micros());
-        var message = tampering.apply(node(to), envelope.message());
+        var message = tampering.apply(node(to), run.sites.pass(to, envelope));
         var packet = packet(new Envelope(envelope.from(), envelope.cluster(), message));
         if (slowLinks.isPresent()) {
             slowLinks
@@ -172,7 +175,9 @@ final class Network {
                             () -> arrive(to, withNoise(packet), direction));
             return;
         }
-        var isReport = envelope.message() instanceof PeerMessage.Delivered;
+        var isReport =
+                envelope.message() instanceof PeerMessage.Delivered
+                        || envelope.message() instanceof PeerMessage.Report;
         var slow = isReport ? direction.slowReports : direction.slowUpdates;
         carry(from, to, direction, packet, slow);
         if (chance.percent(repetition)) {
@@ -249,12 +254,14 @@ final class Network {
     /// Whether the release of a node can't decode a message. Its number is the last byte of a
     /// message without fields.
     private static boolean isUnknownTo(SimulatedNode node, Envelope envelope, Bytes message) {
-        if (node.release().level() > Release.LEVEL_FOUR.level()) {
+        if (node.release().level() > Release.LEVEL_FIVE.level()) {
             return false;
         }
         var empty = new Envelope(envelope.from(), envelope.cluster(), new PeerMessage.Accused());
         return Byte.toUnsignedInt(message.toArray()[PeerCodec.write(empty).length() - 1])
-                >= FIRST_MESSAGE_OF_LEVEL_FIVE;
+                >= (node.release() == Release.LEVEL_FIVE
+                        ? FIRST_MESSAGE_OF_LEVEL_SIX
+                        : FIRST_MESSAGE_OF_LEVEL_FIVE);
     }
 
     /// Notes that a message is lost, or will be late for this time.
@@ -262,9 +269,11 @@ final class Network {
         disturbedUntil = Math.max(disturbedUntil, run.agenda.micros() + micros);
     }
 
-    /// The end of the latest fault of any link.
+    /// The end of the latest fault of any link. Wrong routes last for the whole run.
     long healthySince() {
-        return slowLinks.isPresent() ? Long.MAX_VALUE : disturbedUntil;
+        return slowLinks.isPresent() || run.tally.of(Count.ROUTE_ALTERED) > 0
+                ? Long.MAX_VALUE
+                : disturbedUntil;
     }
 
     private Packet packet(Envelope envelope) {
@@ -308,6 +317,11 @@ final class Network {
     /// Changes messages, by their receivers, before they are sealed.
     void tamper(BiFunction<SimulatedNode, PeerMessage, PeerMessage> change) {
         tampering = change;
+    }
+
+    /// Loses all messages that pass a filter.
+    void withhold(Predicate<Envelope> filter) {
+        isWithheld = filter;
     }
 
     void cutOneWay(String from, String to) {

@@ -10,6 +10,7 @@ import java.util.List;
 final class Run {
 
     final Setup setup;
+    final Sites sites;
     final Agenda agenda = new Agenda();
     final Trace trace = new Trace(agenda);
     final Tally tally = new Tally();
@@ -24,6 +25,7 @@ final class Run {
     Run(List<Checker> checkers, Setup setup) {
         this.checkers = checkers;
         this.setup = setup;
+        sites = new Sites(this);
     }
 
     boolean has(Feature feature) {
@@ -39,6 +41,7 @@ final class Run {
             groups.lostDisk(replica);
         } else if (event instanceof Event.Measured measured) {
             groups.measured(measured.at(), measured.status().strong());
+            sites.measured(measured.status());
         }
         hasFaultyMember |= event instanceof Event.TurnedFaulty;
         for (var checker : checkers) {

@@ -149,6 +149,9 @@ final class RunningNode {
         if (run.has(Feature.WRITE_COPIES)
                 && settings.release().level() >= Release.LEVEL_FOUR.level()) {
             requireCopies();
+        } else if (run.has(Feature.SITES)
+                && settings.release().level() >= Release.LEVEL_FOUR.level()) {
+            require(new CopyRule(run.sites.of(node.name()), 1, 1, copyRule.timeout()));
         }
         if (run.has(Feature.PACED_PUSHES) && settings.release() != Release.EARLIER) {
             run.tally.add(Count.PUSHES_PACED);
@@ -159,11 +162,13 @@ final class RunningNode {
         }
     }
 
-    /// The nodes alternate between two sites. Each start draws a rule.
+    /// Without [Sites], the nodes alternate between two sites. Each start draws a rule.
     private void requireCopies() {
         var rule =
                 new CopyRule(
-                        "site" + (node.name().hashCode() & 1),
+                        run.has(Feature.SITES)
+                                ? run.sites.of(node.name())
+                                : "site" + (node.name().hashCode() & 1),
                         chance.pick(List.of(1, 2, 2, 3)),
                         chance.pick(List.of(1, 1, 2)),
                         Duration.ofMillis(300));

@@ -2,10 +2,12 @@ package io.minidote.sim;
 
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
+import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.random.Chance;
 import io.minidote.state.MemoryLimit;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -24,7 +26,10 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
         ONLY_SLOW,
 
         /// Nodes restart cleanly and check their identity, and nothing fails.
-        ONLY_RESTARTS
+        ONLY_RESTARTS,
+
+        /// The nodes are at several sites, and nothing fails.
+        ONLY_SITES
     }
 
     /// From this seed on, every third one has nodes that pause between pushes.
@@ -56,6 +61,10 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
 
     /// The rest of those seeds have a [BusyWriter], too.
     static final long BUSY_RESTARTS_FROM = 20_900_000;
+
+    /// This and the next million seeds have sites. Even ones are [Kind#ONLY_SITES], and odd ones
+    /// [Kind#ONLY_RESTARTS].
+    static final long SITES_FROM = 21_000_000;
 
     /// Number of seeds of which one has nodes of two releases.
     private static final int MIXED_EVERY = 5;
@@ -97,6 +106,7 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                     Feature.STRONG_KEYS,
                     Feature.SLOW_LINKS,
                     Feature.TRANSFER_FAULTS,
+                    Feature.WRONG_ROUTES,
                     Feature.EVICTION,
                     Feature.WRITE_COPIES);
 
@@ -108,9 +118,22 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
 
     static Setup of(SimulationOptions options) {
         var isHonest = options.faulty().isEmpty();
-        return options.seed() >= SimulationOptions.DRAWN_FROM
-                ? drawn(options.seed(), isHonest)
-                : fixed(options.seed(), isHonest);
+        var setup =
+                options.seed() >= SimulationOptions.DRAWN_FROM
+                        ? drawn(options.seed(), isHonest)
+                        : fixed(options.seed(), isHonest);
+        if (options.faulty().equals(Optional.of(MemberFault.WITHHELD_UPDATES))) {
+            // The layout must keep an entry.
+            setup.features().add(Feature.SITES);
+            setup.features()
+                    .removeAll(
+                            EnumSet.of(
+                                    Feature.LEAVES,
+                                    Feature.LOST_DISKS,
+                                    Feature.FORGETTING,
+                                    Feature.SIMULTANEOUS_COMMANDS));
+        }
+        return setup;
     }
 
     private static Setup drawn(long seed, boolean isHonest) {
@@ -120,6 +143,13 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     }
 
     private static Setup fixed(long seed, boolean isHonest) {
+        if (isHonest && isIn(seed, SITES_FROM)) {
+            return seed % 2 == 0
+                    ? new Setup(
+                            seed, Kind.ONLY_SITES, EnumSet.of(Feature.SITES, Feature.MANY_SESSIONS))
+                    : new Setup(
+                            seed, Kind.ONLY_RESTARTS, EnumSet.of(Feature.SITES, Feature.FAILOVER));
+        }
         if (isHonest && isIn(seed, RESTARTS_FROM)) {
             return new Setup(
                     seed,
@@ -220,9 +250,10 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     }
 
     /// The number of events before the faults stop. The pieces on a slow link and the messages of a
-    /// group are events, too.
+    /// group are events, too. Sites bring more nodes.
     long events(long steps) {
         var events = steps * (has(Feature.SLOW_LINKS) ? 4 : has(Feature.STRONG_KEYS) ? 2 : 1);
+        events *= has(Feature.SITES) ? 2 : 1;
         // A run that draws its features has fewer than half of the clients.
         return kind == Kind.DRAWN ? events / 2 : events;
     }

@@ -223,7 +223,9 @@ final class SimulatedDoor {
             case Input.Disconnected(var peer) -> contacts.remove(peer);
             case Input.Stalled(var isFreeze) when isFreeze && hasWaits() -> beginCatchUp();
             case Input.Received(var envelope) -> {
-                var isReport = envelope.message() instanceof PeerMessage.Delivered;
+                var isReport =
+                        envelope.message() instanceof PeerMessage.Delivered
+                                || envelope.message() instanceof PeerMessage.Report;
                 contacts.computeIfPresent(
                         envelope.from().name(),
                         (_, before) ->

@@ -73,7 +73,7 @@ public final class Simulation {
         if (run.has(Feature.SLOW_LINKS)) {
             network.slowDown(new Chance(options.seed() + 10).split());
         }
-        nodes = new Nodes(options.replicas(), run, network, chance.split(), maker);
+        nodes = new Nodes(run.sites.nodes(options.replicas()), run, network, chance.split(), maker);
         operator = new Operator(run, nodes, chance.split());
         simultaneousCommands = new SimultaneousCommands(run, nodes, operator);
         var workload =
@@ -296,8 +296,7 @@ public final class Simulation {
         nodes.forEach(node -> node.limitMemory(MemoryLimit.NONE));
         awaitQuiet();
         runFor(2 * LAST_REPORTS_MICROS);
-        new FaultyMember(run, nodes, network, new Chance(options.seed() + 9).split())
-                .act(fault, this::runFor);
+        FaultyMember.act(run, nodes, network, fault, this::runFor);
     }
 
     /// Checks the time at all nodes, after all clocks have been corrected.

@@ -17,6 +17,7 @@ public final class Checkers {
                 new NoFalseDifference(),
                 new P5Deliver(),
                 new NothingSentTwice(),
+                new CrossesOnce(),
                 new TransfersResume(),
                 new P6Durable(),
                 new P7Once(),

@@ -102,6 +102,9 @@ public sealed interface Event {
     /// The links of this run are slow, but no connection ends and no node crashes.
     record ConnectionsStand() implements Event {}
 
+    /// A message leaves for another site, in a run without faults.
+    record Crossed(String site, Envelope envelope) implements Event {}
+
     /// A message has entered the queue of a slow link to the node `to`.
     record Queued(String to, Envelope envelope) implements Event {}
 

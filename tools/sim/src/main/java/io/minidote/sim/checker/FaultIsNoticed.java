@@ -43,8 +43,8 @@ final class FaultIsNoticed extends Checker {
     private void on(Event event, ReplicaId member, MemberFault fault) {
         switch (event) {
             case Event.Measured measured when !measured.at().equals(member) -> {
-                latest.put(measured.at(), measured.status());
                 isNoticed |= names(measured.status(), member, fault);
+                latest.put(measured.at(), measured.status());
             }
             case Event.Answered(var at, _, Response.Updated _, _) when isNoticed -> serving.add(at);
             case Event.SetAside(var at, _) ->
@@ -75,7 +75,17 @@ final class FaultIsNoticed extends Checker {
         }
     }
 
-    private static boolean names(Status status, ReplicaId member, MemberFault fault) {
+    /// Whether a replica has just left a member as the source of another origin.
+    private boolean hasReplaced(Status status, ReplicaId member) {
+        return latest.getOrDefault(status.self(), status).sources().entrySet().stream()
+                .anyMatch(it ->
+                        it.getValue().equals(member)
+                                && !it.getKey().equals(member)
+                                && !member.equals(
+                                        status.sources().getOrDefault(it.getKey(), member)));
+    }
+
+    private boolean names(Status status, ReplicaId member, MemberFault fault) {
         var faults = status.faults();
         return switch (fault) {
             case ALTERED_STATE ->
@@ -84,6 +94,7 @@ final class FaultIsNoticed extends Checker {
                                     || status.comparison().contradicted().equals(Set.of(member)));
             case TWO_PAYLOADS ->
                     faults.forks().stream().anyMatch(fork -> fork.upTo().replica().equals(member));
+            case WITHHELD_UPDATES -> hasReplaced(status, member);
             case FALSE_REPORT ->
                     faults.disputes().stream().anyMatch(dispute -> dispute.peer().equals(member));
             case POISONED_EFFECT, MALFORMED_FRAME ->

@@ -18,7 +18,10 @@ public enum MemberFault {
     POISONED_EFFECT,
 
     /// No peer can decode a frame.
-    MALFORMED_FRAME;
+    MALFORMED_FRAME,
+
+    /// It is an entry of its site, and passes no updates on.
+    WITHHELD_UPDATES;
 
     /// As `minidote simulate --faulty` takes it.
     @Override

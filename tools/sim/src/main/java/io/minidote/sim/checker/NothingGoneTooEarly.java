@@ -106,6 +106,8 @@ final class NothingGoneTooEarly extends Checker {
             case Event.Sent(var at, var envelope) -> {
                 if (envelope.message() instanceof PeerMessage.Delivered delivered) {
                     told.merge(at, delivered.time(), HybridTime::max);
+                } else if (envelope.message() instanceof PeerMessage.Report report) {
+                    told.merge(at, report.time(), HybridTime::max);
                 }
             }
             case Event.SectionAppended(var at, var tagged) -> {

@@ -133,7 +133,7 @@ final class NothingSentTwice extends Checker {
                         .toList();
     }
 
-    private static List<Frame> frames(PeerMessage message) {
+    static List<Frame> frames(PeerMessage message) {
         return switch (message) {
             case PeerMessage.Updates updates -> updates.frames();
             case PeerMessage.Brief brief -> brief.frames();

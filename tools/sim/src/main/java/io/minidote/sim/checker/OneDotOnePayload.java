@@ -23,7 +23,7 @@ final class OneDotOnePayload extends Checker {
         switch (event) {
             case Event.Persisted(_, var frame) -> look(frame);
             case Event.Sent(_, var envelope) -> {
-                if (envelope.message() instanceof PeerMessage.Updates(_, var sent, _)) {
+                if (envelope.message() instanceof PeerMessage.Updates(_, var sent, _, _)) {
                     sent.forEach(this::look);
                 }
             }

@@ -1,0 +1,71 @@
+package io.minidote.sim.checker;
+
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.Dot;
+import io.minidote.codec.PeerCodec;
+import java.util.HashSet;
+import java.util.Set;
+
+/// On calm links, each update crosses once to each other site, and reports between sites are short.
+///
+/// Looked at: all messages between sites in runs without faults, once the nodes have joined.
+final class CrossesOnce extends Checker {
+    private static final long JOINED_MICROS = 1_500_000;
+
+    /// The bytes that may cross again, in percent. A simulated node drops frames while its small
+    /// log or queue is full, and is then replaced as an entry.
+    private static final int PERCENT = 10;
+
+    /// Maximum average size of a report among five members.
+    private static final int REPORT_BYTES = 70;
+
+    private record Copy(String site, Dot first) {}
+
+    private final Set<Copy> crossed = new HashSet<>(); // never iterated
+    private boolean isOn;
+    private long needed;
+    private long repeated;
+    private long reports;
+    private long reportBytes;
+
+    CrossesOnce() {
+        super("crosses once");
+    }
+
+    @Override
+    public void on(Event event) {
+        switch (event) {
+            case Event.Stepped stepped -> isOn = stepped.micros() >= JOINED_MICROS;
+            case Event.Crossed(var site, var envelope) when isOn -> count(site, envelope);
+            case Event.Ended _ when needed > 0 -> {
+                check(
+                        repeated <= needed * PERCENT / 100,
+                        "%d bytes of updates had to cross between sites, and %d more did",
+                        needed,
+                        repeated);
+                check(
+                        reportBytes <= reports * REPORT_BYTES,
+                        "%d reports between sites have taken %d bytes",
+                        reports,
+                        reportBytes);
+            }
+            default -> {}
+        }
+    }
+
+    private void count(String site, Envelope envelope) {
+        var message = envelope.message();
+        for (var frame : NothingSentTwice.frames(message)) {
+            if (crossed.add(new Copy(site, frame.first()))) {
+                needed += frame.bytes().length();
+            } else {
+                repeated += frame.bytes().length();
+            }
+        }
+        if (message instanceof PeerMessage.Report || message instanceof PeerMessage.Delivered) {
+            reports++;
+            reportBytes += PeerCodec.write(envelope).length();
+        }
+    }
+}
