@@ -393,7 +393,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /// The size of the data that the sender can hold. Sent every two seconds.
+    /// The size of the data that the sender can hold. Sent when it changes, and twice a minute.
     ///
     /// @param memory `memory.max`, in bytes
     /// @param snapshot the largest snapshot that its disk has room for, in bytes; the largest

@@ -175,7 +175,7 @@ public final class Routes {
                     route.follow(has, known.get(route.origin), passed)
                             && isOver(route.chosen, limits.retryAfter());
             avoidIfLagging(route, isAwaited && known.get(route.origin) - has <= FEW_EVENTS);
-            assign(route, choose(route, forwarding, has, isCurrent));
+            assign(route, choose(route, forwarding, has, isCurrent), has);
         }
     }
 
@@ -253,13 +253,15 @@ public final class Routes {
                 && topology.neighbours().stream().noneMatch(this::reaches);
     }
 
-    private void assign(Route route, @Nullable ReplicaId source) {
+    private void assign(Route route, @Nullable ReplicaId source, long has) {
         var sender = sender(route.origin);
         var isEntry = sender.equals(source);
         var isDelayed =
-                isEntry
-                        && isOver(route.arrived, moment)
-                        && (waits.test(route.origin) || transit.isArrivingInPieces(sender.name()));
+                isOver(route.arrived, moment)
+                        && (isEntry
+                                ? waits.test(route.origin)
+                                        || transit.isArrivingInPieces(sender.name())
+                                : source == null && canPull(route.origin, has));
         if (!Objects.equals(source, route.source)) {
             route.source = source;
             route.chosen = now;
@@ -271,6 +273,11 @@ public final class Routes {
             route.isDelayed = isDelayed;
             changed();
         }
+    }
+
+    /// If no member of a site reaches an origin, the first one pulls for all.
+    private boolean canPull(ReplicaId origin, long has) {
+        return peers.values().stream().anyMatch(it -> it.has(origin) > has && reaches(it.id));
     }
 
     private void changed() {

@@ -9,7 +9,8 @@ import java.util.TreeSet;
 ///
 /// @param wanted the origins whose transactions that peer is to send
 /// @param entered for a neighbour: the origins whose entry the replica is
-/// @param delayed those of them whose next transaction is arriving in pieces, or waits for others
+/// @param delayed for a neighbour: the origins whose next transaction is arriving in pieces, is
+///   being pulled, or waits for others
 /// @param forwards false while the replica stops, or accepts no transactions
 public record Routing(
         SortedSet<ReplicaId> wanted,

@@ -8,6 +8,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
+import io.minidote.broadcast.ReportState;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.Dot;
@@ -32,8 +33,17 @@ class PeerMessageFuzzTest extends FuzzTarget {
     public void hold(byte[] input) {
         switch (bounded(input, () -> PeerCodec.read(Bytes.copyOf(input)))) {
             case Decoded.Malformed<Envelope> malformed -> presentable(malformed.toString());
-            case Decoded.Value<Envelope> value ->
-                    assertThat(PeerCodec.read(PeerCodec.write(value.value()))).isEqualTo(value);
+            case Decoded.Value<Envelope> value -> {
+                assertThat(PeerCodec.read(PeerCodec.write(value.value()))).isEqualTo(value);
+                if (value.value().message() instanceof PeerMessage.Report report
+                        && bounded(input, () -> ReportState.EMPTY.with(report.changes()))
+                                instanceof Decoded.Value<ReportState> state) {
+                    assertThat(
+                                    ReportState.EMPTY.with(
+                                            state.value().changesSince(ReportState.EMPTY)))
+                            .isEqualTo(state);
+                }
+            }
         }
     }
 
@@ -93,6 +103,7 @@ class PeerMessageFuzzTest extends FuzzTarget {
         seeds.put("refused", bytes(new PeerMessage.Refused("not now")));
         seeds.put("clock-with-a-name-of-64-letters", bytes(joins("x".repeat(64))));
         seeds.put("count-of-4-billion-frames", countOfBillions());
+        RouteCodecTest.GOLDEN.forEach(it -> seeds.put(it.name(), bytes(it.message())));
         return seeds;
     }
 

@@ -53,6 +53,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// A few replicas in one thread, for facts about them: time passes and messages arrive when the
 /// test says so. What a hostile world does to them is the simulator's business.
@@ -118,6 +119,9 @@ final class Cluster {
 
         /// For each merge in place, whether it was a replay.
         final List<Boolean> replays = new ArrayList<>();
+
+        /// Inputs for the first step after each restart.
+        List<Input> atStart = List.of();
 
         boolean renew;
         boolean startOver;
@@ -194,7 +198,9 @@ final class Cluster {
             renew = false;
             synced = appended();
             told = synced;
-            step(transfers.restart().stream().toArray(Input[]::new));
+            step(
+                    Stream.concat(atStart.stream(), transfers.restart().stream())
+                            .toArray(Input[]::new));
         }
 
         void step(Input... inputs) {

@@ -1,0 +1,101 @@
+package io.minidote.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.ReportState;
+import io.minidote.broadcast.Routing;
+import io.minidote.broadcast.Stability;
+import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class RouteCodecTest {
+    private static final ReplicaId A = new ReplicaId("a", 1);
+    private static final VectorClock CLOCK = VectorClock.EMPTY.with(A, 300);
+    private static final VectorClock FLOOR = VectorClock.EMPTY.with(A, 298);
+    private static final SortedSet<ReplicaId> ONLY_A = new TreeSet<>(List.of(A));
+    private static final String NAMED = "0001610000000000000001";
+
+    /// @param hex the bytes behind the envelope of `a`
+    record Sample(String name, PeerMessage message, String hex) {}
+
+    /// Format level 6, for ever.
+    static final List<Sample> GOLDEN =
+            List.of(
+                    new Sample(
+                            "forwarded",
+                            new PeerMessage.Updates(
+                                    A,
+                                    List.of(new Frame(new Dot(A, 3), 2, Bytes.of("x"))),
+                                    false,
+                                    true),
+                            "5a 01 01 03 02 0178"),
+                    new Sample(
+                            "report-without-changes",
+                            new PeerMessage.Report(
+                                    9,
+                                    7,
+                                    5,
+                                    new HybridTime(3),
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    Bytes.EMPTY),
+                            "5b 00000009 02 00000005 03 00 00 00"),
+                    new Sample(
+                            "whole-report",
+                            new PeerMessage.Report(
+                                    9,
+                                    0,
+                                    0,
+                                    new HybridTime(3),
+                                    Optional.of(
+                                            new PeerMessage.TimeOfDay(
+                                                    Instant.ofEpochMilli(1), Optional.empty())),
+                                    Optional.of(new Routing(ONLY_A, ONLY_A, new TreeSet<>(), true)),
+                                    new ReportState(CLOCK, FLOOR, ONLY_A, Optional.of(FLOOR))
+                                            .changesSince(ReportState.EMPTY)),
+                            "5b 00000009 09 00000000 03 01 808004 00 01 0101 0101 00 01 1a 0100"
+                                    + NAMED
+                                    + "ac02 00 010002 0101 01 00 010002"),
+                    new Sample("overdue", new PeerMessage.Overdue(A, CLOCK), "5c 01 0101ac02"),
+                    new Sample("asks-to-relay", new PeerMessage.AskToRelay(ONLY_A), "5d 0101"),
+                    new Sample(
+                            "relayed",
+                            new PeerMessage.Relayed(
+                                    new TreeMap<>(
+                                            Map.of(
+                                                    A,
+                                                    new Stability.Report(
+                                                            CLOCK, FLOOR, new HybridTime(3))))),
+                            "5e 0101 0101ac02 00 010002 03"),
+                    new Sample(
+                            "sites",
+                            new PeerMessage.Sites(new TreeMap<>(Map.of(A, "x"))),
+                            "5f 0101 0178"));
+
+    @Test
+    void goldenBytes() {
+        for (var sample : GOLDEN) {
+            var envelope = new Envelope(A, 0xC1, sample.message());
+            var bytes = PeerCodec.write(envelope);
+            assertThat(HexFormat.of().formatHex(bytes.toArray()))
+                    .isEqualTo("08" + NAMED + "00000000000000c1" + sample.hex().replace(" ", ""));
+            assertThat(PeerCodec.read(bytes)).isEqualTo(new Decoded.Value<>(envelope));
+        }
+    }
+}
