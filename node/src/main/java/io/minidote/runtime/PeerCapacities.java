@@ -14,16 +14,22 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// The size of the data that each connected peer can hold, as the peers report it every two
-/// seconds.
+/// The size of the data that each connected peer can hold, as the peers report it: within two
+/// seconds of a change or a new connection, and twice a minute.
 ///
 /// All nodes hold the same data, so what one node accepts has to fit into the others.
 public final class PeerCapacities {
 
     private static final Duration TELL_EVERY = Duration.ofSeconds(2);
+    private static final Duration REPEAT_EVERY = Duration.ofSeconds(30);
+
+    private record Told(Capacity capacity, Instant at) {}
 
     private final Optional<Link> link;
     private final Map<String, Capacity> peers = new ConcurrentHashMap<>();
+
+    /// The latest report to each connected peer.
+    private final Map<String, Told> told = new ConcurrentHashMap<>();
 
     /// Only the thread that takes a turn knows it.
     private Instant next = Instant.EPOCH;
@@ -39,23 +45,39 @@ public final class PeerCapacities {
             return;
         }
         next = now.plus(TELL_EVERY);
-        var message = PeerCodec.write(new Envelope(self, view.membership().cluster(), own.get()));
+        var capacity = own.get();
+        var message = PeerCodec.write(new Envelope(self, view.membership().cluster(), capacity));
         link.get()
                 .status()
                 .peers()
                 .forEach((peer, counts) -> {
-                    if (counts.connected()) {
+                    if (counts.connected() && isDue(peer, capacity, now)) {
+                        told.put(peer, new Told(capacity, now));
                         link.get().send(peer, message, Priority.URGENT);
                     }
                 });
     }
 
+    /// A peer that has not reported may not know its cluster yet, and then ignores reports.
+    private boolean isDue(String peer, Capacity capacity, Instant now) {
+        var before = told.get(peer);
+        return before == null
+                || !peers.containsKey(peer)
+                || !now.isBefore(before.at().plus(REPEAT_EVERY))
+                || capacity.memory() != before.capacity().memory()
+                || Math.abs(capacity.snapshot() - before.capacity().snapshot())
+                        > capacity.snapshot() / 64;
+    }
+
     public void told(String peer, Capacity capacity) {
-        peers.put(peer, capacity);
+        if (peers.put(peer, capacity) == null) {
+            told.remove(peer);
+        }
     }
 
     public void disconnected(String peer) {
         peers.remove(peer);
+        told.remove(peer);
     }
 
     /// The latest reports by the names of the peers.

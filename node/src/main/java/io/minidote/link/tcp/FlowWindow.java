@@ -30,6 +30,11 @@ final class FlowWindow {
     /// A peer that answers none of this many pings gets no more.
     private static final int MOST_PINGS = 4096;
 
+    /// A connection with fewer bytes since its last ping waits longer with the next one.
+    private static final int IDLE_BYTES = 512;
+
+    private static final long IDLE_PAUSE = 5 * SECOND;
+
     /// A new connection measures this many round trips at once.
     private static final int FIRST_SAMPLES = 4;
 
@@ -114,7 +119,8 @@ final class FlowWindow {
     }
 
     synchronized boolean wantsPing(long now) {
-        return pings.isEmpty() && (samples < FIRST_SAMPLES || now - pingedAt >= SECOND)
+        var pause = sent - pinged < IDLE_BYTES ? IDLE_PAUSE : SECOND;
+        return pings.isEmpty() && (samples < FIRST_SAMPLES || now - pingedAt >= pause)
                 || sent - pinged >= step() && pings.size() < MOST_PINGS;
     }
 

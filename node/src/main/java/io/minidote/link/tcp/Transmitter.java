@@ -21,9 +21,10 @@ final class Transmitter implements AutoCloseable {
     private static final int LARGEST_IF_DISTANT = 32 << 10;
 
     /// Shorter frames gain nothing by compression.
-    private static final int SHORTEST_PACKED = 64;
+    private static final int SHORTEST_PACKED = 40;
 
-    /// The same while the line has room to spare. The headers of a packet outweigh their gain.
+    /// The same while the line has room to spare, and the [PackingAllowance] is used up. The
+    /// headers of a packet outweigh their gain.
     private static final int SHORTEST_PACKED_IF_FLUENT = 512;
 
     /// Longer frames are bulk data. While the line has room to spare, their compression would be
@@ -52,6 +53,7 @@ final class Transmitter implements AutoCloseable {
     private final boolean isExtended;
     private final Lanes lanes;
     private final FlowWindow window = new FlowWindow(System.nanoTime());
+    private final PackingAllowance allowance = new PackingAllowance(System.nanoTime());
 
     /// The time from which on the limited rate allows the next frame.
     private long freeAt = System.nanoTime();
@@ -193,10 +195,11 @@ final class Transmitter implements AutoCloseable {
         if (options.compression() == LineOptions.Compression.ON || options.maxRate().isLimited()) {
             return bytes >= SHORTEST_PACKED;
         }
-        if (bytes >= BULK_FROM) {
-            return !window.isAmple(now);
-        }
-        return bytes >= (window.isSlow(now) ? SHORTEST_PACKED : SHORTEST_PACKED_IF_FLUENT);
+        var gainsTime =
+                bytes >= BULK_FROM
+                        ? !window.isAmple(now)
+                        : bytes >= SHORTEST_PACKED_IF_FLUENT || window.isSlow(now);
+        return bytes >= SHORTEST_PACKED && (gainsTime || allowance.take(bytes, now));
     }
 
     private byte[] pack(byte[] frame) throws IOException {
