@@ -127,6 +127,12 @@ public final class SimulateCommand implements PluginCommand {
             description = "Number of measured updates (default: ${DEFAULT-VALUE}).")
     private int updates = 2_000;
 
+    @Option(
+            names = "--sites",
+            paramLabel = "N",
+            description = "Number of sites of the measured clusters (default: none).")
+    private int sites;
+
     @Override
     public Integer call() throws IOException {
         try {
@@ -138,7 +144,7 @@ public final class SimulateCommand implements PluginCommand {
     }
 
     private ExitCode measure() throws IOException {
-        Measurement.table(measured, updates, out());
+        Measurement.table(measured, updates, sites, out());
         return ExitCode.OK;
     }
 

@@ -14,6 +14,7 @@ import java.util.Locale;
 /// @param updates messages with updates, sent by one replica per second
 /// @param reports reports of clocks, likewise
 /// @param others all other messages, likewise
+/// @param busiest bytes a second of reports and other messages, at the replica that sends most
 /// @param seconds duration of the load, in virtual time
 public record Cost(
         Load load,
@@ -24,6 +25,7 @@ public record Cost(
         Rate updates,
         Rate reports,
         Rate others,
+        double busiest,
         double seconds) {
 
     /// The average that one replica sends per second.

@@ -7,11 +7,19 @@ package io.minidote.sim;
 /// @param perDelay number of updates in the whole cluster while a message travels: that many are
 ///   concurrent with each other
 /// @param updates number of all updates
-public record Load(int replicas, int writers, double perDelay, int updates) {
+/// @param sites number of sites; 0 if the replicas name none
+public record Load(int replicas, int writers, double perDelay, int updates, int sites) {
 
     public static final int MAX_REPLICAS = 200;
 
+    public Load(int replicas, int writers, double perDelay, int updates) {
+        this(replicas, writers, perDelay, updates, 0);
+    }
+
     public Load {
+        if (sites < 0) {
+            throw new IllegalArgumentException("there are 0 or more sites, not " + sites);
+        }
         if (replicas < 1 || replicas > MAX_REPLICAS) {
             throw new IllegalArgumentException(
                     "a measurement has from 1 to %d replicas, not %d"

@@ -22,11 +22,13 @@ import io.minidote.engine.Replica;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
+import io.minidote.replica.CopyRule;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import io.minidote.sim.disk.SimulatedDisk;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.time.Agenda;
+import io.minidote.state.Digest;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.storage.Snapshots;
@@ -42,21 +44,27 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /// The cost of causality, and its growth with the number of replicas: a cluster without faults,
 /// under a load, with every message counted.
 ///
 /// The replicas are real and have the limits of a real node. Logs are lists that persist at once,
-/// and every message takes [#DELAY_MICROS]. Counting begins when all replicas are complete, and for
-/// each replica with its second update: the first one names every replica that it has heard of.
+/// and every message takes [#DELAY_MICROS], or 40 ms between sites. Counting begins when all
+/// replicas are complete, and for each replica with its second update: the first one names every
+/// replica that it has heard of.
 public final class Measurement {
 
     static final long DELAY_MICROS = 1_000;
 
-    /// Messages that arrive within this time are one batch.
+    /// Messages that arrive within this time are one batch. With sites it is the time between two
+    /// ticks.
     private static final long BATCH_MICROS = 250;
 
+    private static final long SITE_DELAY_MICROS = 40_000;
+    private static final long SECOND_MICROS = 1_000_000;
     private static final long TICK_MICROS = 10_000;
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     private static final List<Double> PER_DELAY = List.of(0.1, 1.0, 10.0);
@@ -83,7 +91,17 @@ public final class Measurement {
     private final class Node implements StateFiles.Host {
         final StateFiles transfers;
         final ReplicaId self;
-        final Replica replica;
+        final Settings settings;
+        final int site;
+        Replica replica;
+
+        /// Its disk.
+        SavedState snapshot = SavedState.NOTHING;
+
+        final List<Frame> sinceSnapshot = new ArrayList<>();
+
+        /// The bytes that it has sent beside updates.
+        long overhead;
 
         /// Its log by origin and first counter.
         final Map<ReplicaId, TreeMap<Long, Frame>> log = new HashMap<>();
@@ -105,7 +123,9 @@ public final class Measurement {
 
         Node(String name, List<String> others) {
             self = new ReplicaId(name, chance.seed());
-            replica = new Replica(self, Settings.of(others, chance.seed() | 1), SavedState.NOTHING);
+            site = nodes.size() % Math.max(1, load.sites());
+            settings = Settings.of(others, chance.seed() | 1);
+            replica = recover(settings);
             try {
                 transfers =
                         new StateFiles(
@@ -117,6 +137,22 @@ public final class Measurement {
                 throw new UncheckedIOException(failed);
             }
             tick();
+        }
+
+        private Replica recover(Settings ofRun) {
+            var recovered = new Replica(self, ofRun, snapshot);
+            sinceSnapshot.forEach(recovered::replay);
+            inbox.clear();
+            inbox.add(new Input.Tick(BEGINNING.plusNanos(agenda.micros() * 1_000)));
+            if (load.sites() > 0) {
+                inbox.add(new Input.RequireCopies(new CopyRule("site" + site, 1, 1, PATIENCE)));
+            }
+            return recovered;
+        }
+
+        /// Loses everything that is not on disk.
+        void restart() {
+            replica = recover(Settings.of(settings.peers(), chance.seed() | 1));
         }
 
         @Override
@@ -143,7 +179,7 @@ public final class Measurement {
             inbox.add(input);
             if (!scheduled) {
                 scheduled = true;
-                agenda.in(BATCH_MICROS, this::step);
+                agenda.in(load.sites() > 0 ? TICK_MICROS : BATCH_MICROS, this::step);
             }
         }
 
@@ -172,6 +208,8 @@ public final class Measurement {
                 case Action.OfTransfer work -> transfers.perform(work);
                 case Action.Adopt(var saved) -> {
                     adopted = saved.view().clock();
+                    snapshot = saved;
+                    sinceSnapshot.clear();
                     appended = saved.appends();
                     take(new Input.Persisted(appended));
                 }
@@ -200,6 +238,7 @@ public final class Measurement {
             var origin = frame.first().replica();
             log.computeIfAbsent(origin, _ -> new TreeMap<>()).put(frame.first().counter(), frame);
             appended++;
+            sinceSnapshot.add(frame);
             if (origin.equals(self)) {
                 var tagged = decode(frame, head);
                 if (counting && head.counter() > 0) {
@@ -265,6 +304,7 @@ public final class Measurement {
     private final Chance chance = new Chance(1);
     private final Map<String, Node> nodes = new LinkedHashMap<>();
     private boolean counting;
+    private BiPredicate<Node, Node> isCut = (_, _) -> false;
     private int issued;
     private long counted;
     private long sent;
@@ -298,13 +338,15 @@ public final class Measurement {
 
     /// Measures clusters with these numbers of replicas at 0.1, 1 and 10 updates per network delay:
     /// first with all replicas writing, then with one.
-    public static void table(List<Integer> replicas, int updates, Appendable out)
+    public static void table(List<Integer> replicas, int updates, int sites, Appendable out)
             throws IOException {
         out.append(Cost.HEADING);
         for (var one : List.of(false, true)) {
             for (var each : replicas) {
                 for (var perDelay : PER_DELAY) {
-                    out.append(run(new Load(each, one ? 1 : each, perDelay, updates)).toString());
+                    out.append(
+                            run(new Load(each, one ? 1 : each, perDelay, updates, sites))
+                                    .toString());
                 }
             }
         }
@@ -314,14 +356,68 @@ public final class Measurement {
         return new Measurement(load).run();
     }
 
-    private Cost run() {
-        while (!complete()) {
+    /// Measures a cluster with sites, and then lets it write under faults. One site is cut off,
+    /// every seventh replica is silent and restarts, and all links lose messages.
+    ///
+    /// @throws io.minidote.base.InvariantBroken unless all replicas end with the same stable data
+    static Cost runWithFaults(Load load) {
+        var measurement = new Measurement(load);
+        var cost = measurement.run();
+        measurement.disturb();
+        return cost;
+    }
+
+    private void disturb() {
+        counting = false;
+        var all = List.copyOf(nodes.values());
+        var failing = all.stream().filter(it -> all.indexOf(it) % 7 == 1).toList();
+        isCut =
+                (from, to) ->
+                        (from.site == 0) != (to.site == 0)
+                                || failing.contains(from)
+                                || failing.contains(to)
+                                || chance.percent(2);
+        for (var second = 0; second < 7; second++) {
+            all.forEach(Node::update);
+            pass(SECOND_MICROS);
+        }
+        failing.forEach(Node::restart);
+        isCut = (_, _) -> false;
+        var written =
+                all.stream()
+                        .map(it -> it.published.clock())
+                        .reduce(VectorClock.EMPTY, VectorClock::join);
+        await(
+                "stable",
+                () ->
+                        all.stream()
+                                .allMatch(it -> it.replica.stablePoint().stable().covers(written)));
+        var digests = all.stream().map(it -> Digest.of(it.published, written)).distinct().count();
+        Invariant.check(digests == 1, "the replicas have %s different states", digests);
+    }
+
+    private void pass(long micros) {
+        for (var until = agenda.micros() + micros; agenda.micros() < until; ) {
+            agenda.next();
+        }
+    }
+
+    private void await(String state, BooleanSupplier isReached) {
+        do {
             Invariant.check(
                     agenda.micros() < PATIENCE.toMillis() * 1_000,
-                    "%d replicas are not complete after %s",
+                    "%d replicas are not %s after %s",
                     load.replicas(),
+                    state,
                     PATIENCE);
-            agenda.next();
+            pass(2 * TICK_MICROS);
+        } while (!isReached.getAsBoolean());
+    }
+
+    private Cost run() {
+        await("complete", this::complete);
+        if (load.sites() > 0) {
+            pass(4 * SECOND_MICROS); // for the choice of entries
         }
         counting = true;
         var began = agenda.micros();
@@ -340,6 +436,7 @@ public final class Measurement {
                 updates.rate(each),
                 reports.rate(each),
                 others.rate(each),
+                nodes.values().stream().mapToLong(it -> it.overhead).max().orElse(0) / seconds,
                 seconds);
     }
 
@@ -360,12 +457,14 @@ public final class Measurement {
     }
 
     private void send(String to, Envelope envelope) {
-        if (!written.equals(envelope)) {
+        var from = node(envelope.from().name());
+        if (counting && !written.equals(envelope)) {
             written = envelope;
             writtenBytes = PeerCodec.write(envelope).length();
         }
         if (counting) {
             sum(envelope.message()).add(writtenBytes);
+            from.overhead += sum(envelope.message()) == updates ? 0 : writtenBytes;
         }
         switch (envelope.message()) {
             case PeerMessage.Updates(var origin, var frames, _, _)
@@ -375,7 +474,11 @@ public final class Measurement {
             default -> {}
         }
         var node = node(to);
-        agenda.in(DELAY_MICROS, () -> node.take(new Input.Received(envelope)));
+        if (!isCut.test(from, node)) {
+            agenda.in(
+                    from.site == node.site ? DELAY_MICROS : SITE_DELAY_MICROS,
+                    () -> node.take(new Input.Received(envelope)));
+        }
     }
 
     private Node node(String name) {
@@ -387,7 +490,7 @@ public final class Measurement {
     private Sum sum(PeerMessage message) {
         return switch (message) {
             case PeerMessage.Updates _, PeerMessage.Brief _ -> updates;
-            case PeerMessage.Delivered _, PeerMessage.Contacts _ -> reports;
+            case PeerMessage.Delivered _, PeerMessage.Contacts _, PeerMessage.OfRoutes _ -> reports;
             default -> others;
         };
     }

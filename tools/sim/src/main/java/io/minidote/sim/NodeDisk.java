@@ -57,7 +57,7 @@ final class NodeDisk {
 
     private static final int DRAFT_HEADER = RunningNode.CHUNK_BYTES;
 
-    static final int SEGMENT_BYTES = 6 << 10;
+    private static final int SEGMENT_BYTES = 6 << 10;
 
     private final SimulatedNode node;
     private final ReplicaId self;
@@ -240,7 +240,7 @@ final class NodeDisk {
                 new Event.Pruned(
                         self,
                         log.bytes(),
-                        forMembers + bytesAtStart + 2 * needed + 3 * SEGMENT_BYTES,
+                        forMembers + bytesAtStart + 2 * needed + 3L * segmentBytes(run),
                         pruned.heldBack(),
                         forMembers));
     }
@@ -401,5 +401,10 @@ final class NodeDisk {
                     throw new PromiseBroken(
                             "P12 intact", "a log has %s: %s".formatted(frame, malformed));
         };
+    }
+
+    /// A small segment is often full, and the replica then drops frames. Those cross again.
+    static int segmentBytes(Run run) {
+        return run.is(Setup.Kind.ONLY_SITES) ? 256 << 10 : SEGMENT_BYTES;
     }
 }

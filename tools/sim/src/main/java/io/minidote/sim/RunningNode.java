@@ -216,7 +216,10 @@ final class RunningNode {
                 OperationLog.open(
                         disk,
                         new LogOptions(
-                                NodeDisk.SEGMENT_BYTES, SyncMode.ALWAYS, salt, node.clock()::now),
+                                NodeDisk.segmentBytes(node.run()),
+                                SyncMode.ALWAYS,
+                                salt,
+                                node.clock()::now),
                         saved.appends(),
                         saved.view().clock(),
                         frame -> {
@@ -615,6 +618,7 @@ final class RunningNode {
 
     private void reply(CallId to, Response whole) {
         var response = first(whole);
+
         if (to == Probe.PROBE) {
             measured(response);
             return;
@@ -637,6 +641,11 @@ final class RunningNode {
                 || response instanceof Response.Opened) {
             serves = true;
             node.served();
+        }
+        if (writer.isPresent()
+                && whole instanceof Response.UpdatedEach(_, var results)
+                && results.getLast() instanceof Response) {
+            run.tell(new Event.EndRefused(answered.request()));
         }
         run.tell(new Event.Answered(self, answered.request(), response, published));
         answered.asker().answered(response);

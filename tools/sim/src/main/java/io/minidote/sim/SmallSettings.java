@@ -11,18 +11,6 @@ import java.time.Duration;
 
 /// The settings of simulated replicas. Their limits are small, so that short runs reach them.
 final class SmallSettings {
-    private static final ExchangeLimits LIMITS =
-            new ExchangeLimits(
-                    2_048,
-                    2_048,
-                    6_000,
-                    4_096,
-                    4_096,
-                    1_024,
-                    2,
-                    Duration.ofMillis(30),
-                    Duration.ofMillis(100),
-                    Duration.ofMillis(150));
 
     private static final ExpirySettings EXPIRING = new ExpirySettings(Duration.ofMillis(40), 2);
 
@@ -33,13 +21,27 @@ final class SmallSettings {
 
     private SmallSettings() {}
 
+    private static ExchangeLimits limits(long waitingBytes) {
+        return new ExchangeLimits(
+                2_048,
+                2_048,
+                waitingBytes,
+                4_096,
+                4_096,
+                1_024,
+                2,
+                Duration.ofMillis(30),
+                Duration.ofMillis(100),
+                Duration.ofMillis(150));
+    }
+
     static Settings of(SimulatedNode node, long freshCluster, long salt) {
         return new Settings(
                 node.peers(),
                 Seeds.NONE,
                 node.startedOver(),
                 freshCluster,
-                LIMITS,
+                limits(node.run().is(Setup.Kind.ONLY_SITES) ? 100_000 : 6_000),
                 Duration.ofSeconds(60),
                 5,
                 5,

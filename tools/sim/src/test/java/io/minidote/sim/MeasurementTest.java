@@ -28,6 +28,15 @@ class MeasurementTest {
     }
 
     @Test
+    void membersAtFiveSitesReportLittleAndConvergeUnderFaults() {
+        var members = Boolean.getBoolean("minidote.long") ? 100 : 15;
+        var cost = Measurement.runWithFaults(new Load(members, members, 1, members * 50, 5));
+        System.out.printf(
+                "%s%sthe busiest: %.0f bytes a second%n", Cost.HEADING, cost, cost.busiest());
+        assertThat(cost.busiest()).isLessThan(Math.max(40_000, 1_000 * members));
+    }
+
+    @Test
     void aReplicaSendsItsUpdatesOnceToEachOther() {
         var cost = Measurement.run(new Load(6, 6, 0.1, 120));
         var messages = cost.updates().messages() * cost.seconds() * 6;

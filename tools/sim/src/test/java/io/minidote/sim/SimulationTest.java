@@ -35,6 +35,7 @@ class SimulationTest {
         }
         for (var i = 0; i < SEEDS / 10; i++) {
             runs.add(SimulationOptions.of(Setup.SLOW_FROM + i));
+            runs.add(SimulationOptions.of(Setup.SITES_FROM + i));
             runs.add(SimulationOptions.of(Setup.DOCUMENTS_FROM + i));
         }
         for (var i = 0; i < SEEDS / 40; i++) {

@@ -13,9 +13,8 @@ import java.util.Set;
 final class CrossesOnce extends Checker {
     private static final long JOINED_MICROS = 1_500_000;
 
-    /// The bytes that may cross again, in percent. A simulated node drops frames while its small
-    /// log or queue is full, and is then replaced as an entry.
-    private static final int PERCENT = 10;
+    /// The bytes that may cross again, in percent. A change of an entry repeats those on their way.
+    private static final int PERCENT = 3;
 
     /// Maximum average size of a report among five members.
     private static final int REPORT_BYTES = 70;

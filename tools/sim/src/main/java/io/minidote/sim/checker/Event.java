@@ -102,6 +102,10 @@ public sealed interface Event {
     /// The links of this run are slow, but no connection ends and no node crashes.
     record ConnectionsStand() implements Event {}
 
+    /// The last update of a batch is refused, perhaps in a later turn than the first. The answer
+    /// follows.
+    record EndRefused(Request request) implements Event {}
+
     /// A message leaves for another site, in a run without faults.
     record Crossed(String site, Envelope envelope) implements Event {}
 

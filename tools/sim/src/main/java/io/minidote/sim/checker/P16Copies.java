@@ -8,6 +8,7 @@ import io.minidote.replica.Response;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /// An acknowledged update has reached the disks of `write.copies` nodes at `write.sites` sites.
 ///
@@ -20,6 +21,10 @@ final class P16Copies extends Checker {
 
     /// The latest synced event of each origin, by the name of the node.
     private final Map<String, Map<ReplicaId, Long>> synced = new TreeMap<>();
+
+    /// A batch has the clock of its last turn. If that turn has only refusals, it waits for no
+    /// copies.
+    private Event.@Nullable Request excused;
 
     P16Copies() {
         super("P16 copies");
@@ -40,6 +45,8 @@ final class P16Copies extends Checker {
             case Event.Persisted(var at, var frame) ->
                     synced(at, frame.first().replica(), frame.last());
 
+            case Event.EndRefused(var request) -> excused = request;
+            case Event.Answered answered when answered.request().equals(excused) -> {}
             case Event.Answered(var at, var request, Response.Updated(var clock, var result), _)
                     when !request.marks().isEmpty()
                             || request.id().isPresent()
