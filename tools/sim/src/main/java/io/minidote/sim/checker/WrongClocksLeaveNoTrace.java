@@ -58,9 +58,7 @@ public final class WrongClocksLeaveNoTrace extends Checker {
                 }
             }
             case Event.Received(var at, var envelope, _)
-                    when isWrong
-                            && envelope.message() instanceof PeerMessage.TimeOfDay report
-                            && isHoursApart(report.clock(), now) ->
+                    when isWrong && hasWrongTime(envelope.message()) ->
                     unread.add(at);
             case Event.WrongClocksStopped() -> areStopped = true;
             case Event.ClockHoursWrong(var wrong) -> {
@@ -93,6 +91,15 @@ public final class WrongClocksLeaveNoTrace extends Checker {
             case Event.MomentsRead read when !isWrong -> compare(read.at(), read);
             default -> {}
         }
+    }
+
+    private boolean hasWrongTime(PeerMessage message) {
+        return switch (message) {
+            case PeerMessage.TimeOfDay time -> isHoursApart(time.clock(), now);
+            case PeerMessage.Report report ->
+                    report.greeting().filter(this::hasWrongTime).isPresent();
+            default -> false;
+        };
     }
 
     private static boolean isHoursApart(Instant one, Instant other) {
