@@ -92,22 +92,27 @@ class ReshardingFaultsTest {
                         RespConnection.open(NodePlace.HOST, relay.getLocalPort(), PATIENCE);
                 var importer = relay.accept();
                 var node = new Socket(InetAddress.getLoopbackAddress(), port);
-                Thread.ofVirtual().start(() -> pass(importer, node, breaksAt));
-                Thread.ofVirtual().start(() -> pass(node, importer, _ -> false));
+                Thread.ofVirtual().start(() -> pass(importer, node, this::stops));
+                Thread.ofVirtual().start(() -> pass(node, importer, _ -> isBroken));
                 return connection;
             }
         }
 
-        private void pass(Socket from, Socket to, Predicate<String> breaks) {
+        /// The importer asks all shards at once. No request may overtake the one that breaks.
+        private synchronized boolean stops(String request) {
+            if (!isBroken && breaksAt.test(request)) {
+                isBroken = true;
+            }
+            return isBroken;
+        }
+
+        private static void pass(Socket from, Socket to, Predicate<String> breaks) {
             try (from;
                     to) {
                 to.setTcpNoDelay(true);
                 var buffer = new byte[1 << 16];
                 for (int length; (length = from.getInputStream().read(buffer)) > 0; ) {
-                    if (isBroken
-                            || breaks.test(
-                                    new String(buffer, 0, length, StandardCharsets.ISO_8859_1))) {
-                        isBroken = true;
+                    if (breaks.test(new String(buffer, 0, length, StandardCharsets.ISO_8859_1))) {
                         return;
                     }
                     to.getOutputStream().write(buffer, 0, length);
