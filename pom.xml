@@ -57,7 +57,7 @@
         <minidote.build>target</minidote.build>
         <minidote.jar>${project.build.directory}/${project.build.finalName}.jar</minidote.jar>
         <!-- Quick tests end before optimising pays. In slow ones only the hottest code is optimised, in small units. -->
-        <test.compiler>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m</test.compiler>
+        <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
         <test.optimiser>-XX:FreqInlineSize=60 -XX:InlineSmallCode=800 -XX:MaxInlineLevel=9 -XX:Tier4InvocationThreshold=60000 -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000</test.optimiser>
         <!-- The JVMs of a module whose slow tests often wait, or mostly wait. Quick tests share one, because each JVM
              loads and compiles all code again. -->
@@ -470,8 +470,9 @@
                             <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
                         </systemPropertyVariables>
                         <!-- Lincheck rewrites the classes under test by an agent it loads itself, and looks
-                             into what they hold, such as comparators. -->
-                        <argLine>${test.compiler} ${test.collector} ${test.processors} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
+                             into what they hold, such as comparators. Without the optimiser a JVM has only 48 MiB
+                             for compiled code, and would discard and compile it again and again. -->
+                        <argLine>${test.compiler} -XX:ReservedCodeCacheSize=240m ${test.collector} ${test.processors} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
                     </configuration>
                 </plugin>
                 <plugin>
