@@ -18,7 +18,7 @@ interface NodeSettings {
                     "node.site",
                     SettingType.SITE,
                     "",
-                    "name of this node's data centre or zone, for write.sites and the choice of voters");
+                    "name of this node's data centre or zone, for routes, write.sites and the choice of voters");
 
     Setting<String> PATHS_RELATIVE_TO =
             new Setting<>(

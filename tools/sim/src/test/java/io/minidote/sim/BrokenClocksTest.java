@@ -5,6 +5,7 @@ import static io.minidote.sim.BrokenReplicas.checker;
 import static io.minidote.sim.BrokenReplicas.publishing;
 import static io.minidote.sim.DrawnFeaturesTest.with;
 
+import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -86,6 +87,15 @@ class BrokenClocksTest {
                 if (input instanceof Input.Received(var envelope)
                         && envelope.message() instanceof PeerMessage.TimeOfDay) {
                     reports.put(envelope.from(), input);
+                } else if (input
+                        instanceof
+                        Input.Received(
+                                Envelope(var from, var cluster, PeerMessage.Report report))) {
+                    report.greeting()
+                            .ifPresent(time ->
+                                    reports.put(
+                                            from,
+                                            new Input.Received(new Envelope(from, cluster, time))));
                 }
             }
             all.addAll(reports.values());
