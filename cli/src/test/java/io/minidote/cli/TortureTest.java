@@ -139,6 +139,7 @@ class TortureTest {
                         seed,
                         time,
                         nodes,
+                        0,
                         4,
                         kinds,
                         !privileged,

@@ -43,6 +43,7 @@ import picocli.CommandLine.Spec;
             "  minidote torture",
             "  minidote torture --time 10min --seed 42",
             "  minidote torture --time 30min --full",
+            "  minidote torture --nodes 5 --sites 3          two nodes at each site",
             "  minidote torture --nodes 5 --clients 20 --faults kill,partition,wipe",
             "  minidote torture --keep --folder ./run"
         })
@@ -87,6 +88,14 @@ public final class TortureCommand implements PluginCommand {
                     "Number of nodes with a process of their own. One more runs inside this process, and one"
                             + " joins and leaves (default: ${DEFAULT-VALUE}).")
     private int nodes;
+
+    @Option(
+            names = "--sites",
+            paramLabel = "N",
+            description =
+                    "Divide the nodes, with the one inside this process, among this number of sites."
+                            + " Most partitions then separate whole sites (default: no sites).")
+    private int sites;
 
     @Option(
             names = "--clients",
@@ -140,12 +149,14 @@ public final class TortureCommand implements PluginCommand {
     @Override
     public Integer call() throws IOException {
         demand("--nodes", nodes, TortureOptions.LEAST_NODES, TortureOptions.MOST_NODES);
+        demand("--sites", sites, 0, nodes + 1);
         demand("--clients", clients, 1, MOST_CLIENTS);
         var options =
                 new TortureOptions(
                         seed == null ? new SecureRandom().nextInt(1_000_000) : seed,
                         time,
                         nodes,
+                        sites,
                         clients,
                         kinds(),
                         !noStrong,

@@ -114,7 +114,7 @@ final class TestEnvironment implements AutoCloseable {
         var nodes = arena.nodes();
         var all = String.join(",", cast.steady().stream().map(nodes::peer).toList());
         for (var name : cast.processes()) {
-            nodes.add(name, List.of("--nodes", all));
+            add(name, "--nodes", all);
             nodes.start(name);
         }
         var there =
@@ -123,9 +123,7 @@ final class TestEnvironment implements AutoCloseable {
                         .map(peer -> peer.substring(peer.indexOf('@') + 1))
                         .toList();
         var spare = network.host(cast.spare()) + ":" + network.advertisedPort(cast.spare());
-        nodes.add(
-                cast.spare(),
-                List.of("--join", String.join(",", there), "--peer-advertise", spare));
+        add(cast.spare(), "--join", String.join(",", there), "--peer-advertise", spare);
         var database = open(cast.embedded(), all);
         embedded = Optional.of(database);
         for (var name : cast.processes()) {
@@ -137,6 +135,12 @@ final class TestEnvironment implements AutoCloseable {
         database.awaitServing(patience);
     }
 
+    private void add(String name, String... arguments) throws IOException, InterruptedException {
+        var all = new ArrayList<>(List.of(arguments));
+        arena.cast().site(name).ifPresent(site -> all.add("--node-site=" + site));
+        arena.nodes().add(name, all);
+    }
+
     /// Opens the node in this process. Its log goes to a file, as that of the other nodes does, and
     /// includes the standard error output of this process.
     private Minidote open(String name, String all) throws IOException {
@@ -144,6 +148,7 @@ final class TestEnvironment implements AutoCloseable {
         System.setErr(new PrintStream(log, true, StandardCharsets.UTF_8));
         var ports = network.ports(name);
         var settings = arena.nodes().settings();
+        arena.cast().site(name).ifPresent(site -> settings.put("node.site", site));
         settings.putAll(
                 Map.of(
                         "node.name", name,

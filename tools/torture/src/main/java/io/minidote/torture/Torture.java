@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /// One run: starts nodes, lets clients write and read under faults, repairs all faults, and judges
 /// the recorded history.
@@ -66,7 +67,7 @@ public final class Torture {
         this.options = options;
         this.judge = judge;
         this.out = out;
-        cast = NodeNames.of(options.nodes());
+        cast = NodeNames.of(options.nodes()).atSites(options.sites());
     }
 
     /// Runs everything. Removes all resources of the run from this machine, also when it is
@@ -136,6 +137,13 @@ public final class Torture {
         try {
             var began = Instant.now();
             say("ports: %s", site.addresses(cast.everybody()));
+            if (cast.sites() > 0) {
+                say(
+                        "sites: %s",
+                        cast.everybody().stream()
+                                .map(node -> node + " at " + cast.site(node).orElseThrow())
+                                .collect(Collectors.joining(", ")));
+            }
             site.start(STARTING);
             if (options.strong()) {
                 StrongLoad.makeKeysStrong(site.arena().nodes(), STARTING);

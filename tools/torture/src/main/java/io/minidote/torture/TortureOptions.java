@@ -12,6 +12,7 @@ import java.util.Set;
 /// @param time the duration of the faults; then all are repaired, and the run is judged
 /// @param nodes the number of node processes. One more node runs inside this process, and one joins
 ///   and leaves
+/// @param sites the number of sites among which all nodes are divided; 0 for none
 /// @param kinds the faults that may happen, if the machine can produce them
 /// @param strong whether as many further clients write strong keys
 /// @param full whether the node processes have 512 MiB, and are kept nearly full
@@ -23,6 +24,7 @@ public record TortureOptions(
         long seed,
         Duration time,
         int nodes,
+        int sites,
         int clients,
         Set<FaultKind> kinds,
         boolean strong,

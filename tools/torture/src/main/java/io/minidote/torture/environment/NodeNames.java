@@ -2,6 +2,7 @@ package io.minidote.torture.environment;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /// The nodes of a run.
@@ -9,7 +10,8 @@ import java.util.stream.IntStream;
 /// @param processes nodes that run as processes for the whole run
 /// @param embedded the node inside this process
 /// @param spare a node that joins and leaves
-public record NodeNames(List<String> processes, String embedded, String spare) {
+/// @param sites the number of sites; 0 for nodes without `node.site`
+public record NodeNames(List<String> processes, String embedded, String spare, int sites) {
 
     public NodeNames {
         processes = List.copyOf(processes);
@@ -21,7 +23,20 @@ public record NodeNames(List<String> processes, String embedded, String spare) {
         return new NodeNames(
                 IntStream.rangeClosed(1, processes).mapToObj(i -> "n" + i).toList(),
                 "java",
-                "n" + (processes + 1));
+                "n" + (processes + 1),
+                0);
+    }
+
+    public NodeNames atSites(int count) {
+        return new NodeNames(processes, embedded, spare, count);
+    }
+
+    /// Consecutive permanent nodes share a site: `a`, `b`, …. The spare node joins the first.
+    public Optional<String> site(String node) {
+        var index = node.equals(spare) ? 0 : steady().indexOf(node);
+        return sites == 0
+                ? Optional.empty()
+                : Optional.of(Character.toString('a' + index * sites / steady().size()));
     }
 
     /// The permanent nodes, which found the cluster.

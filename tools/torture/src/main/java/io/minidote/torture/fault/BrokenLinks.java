@@ -19,6 +19,9 @@ public record BrokenLinks(
     /// The share of partitions, in per cent, in which every node is alone.
     private static final int EVERYBODY_ALONE = 20;
 
+    /// The share of divisions, in per cent, that keep each site together.
+    private static final int WHOLE_SITES = 60;
+
     public BrokenLinks {
         nodes = List.copyOf(nodes);
     }
@@ -36,7 +39,7 @@ public record BrokenLinks(
                     "every node alone",
                     Disturbance.cut(links));
         }
-        var sides = Sides.of(chance, cast.everybody());
+        var sides = Sides.of(chance, cast);
         return new BrokenLinks(
                 FaultKind.PARTITION,
                 cast.everybody(),
@@ -46,7 +49,7 @@ public record BrokenLinks(
 
     /// One side receives messages from the other, but its own do not arrive.
     static BrokenLinks oneWay(Chance chance, NodeNames cast) {
-        var sides = Sides.of(chance, cast.everybody());
+        var sides = Sides.of(chance, cast);
         return new BrokenLinks(
                 FaultKind.ONE_WAY,
                 cast.everybody(),
@@ -84,7 +87,7 @@ public record BrokenLinks(
 
     /// Connections between two sides are reset, and new ones are refused.
     static BrokenLinks reset(Chance chance, NodeNames cast) {
-        var sides = Sides.of(chance, cast.everybody());
+        var sides = Sides.of(chance, cast);
         return new BrokenLinks(
                 FaultKind.RESET,
                 cast.everybody(),
@@ -109,6 +112,26 @@ public record BrokenLinks(
 
     /// Two sides, neither of them empty.
     record Sides(List<String> one, List<String> other) {
+
+        /// Divides all nodes, often between their sites.
+        static Sides of(Chance chance, NodeNames cast) {
+            var all = cast.everybody();
+            if (cast.sites() < 2 || !chance.percent(WHOLE_SITES)) {
+                return of(chance, all);
+            }
+            var sites =
+                    of(
+                            chance,
+                            all.stream()
+                                    .flatMap(node -> cast.site(node).stream())
+                                    .distinct()
+                                    .toList());
+            var one =
+                    all.stream()
+                            .filter(node -> sites.one().contains(cast.site(node).orElseThrow()))
+                            .toList();
+            return new Sides(one, without(all, one));
+        }
 
         static Sides of(Chance chance, List<String> all) {
             var mixed = chance.shuffled(all);

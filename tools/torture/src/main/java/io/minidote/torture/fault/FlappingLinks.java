@@ -23,7 +23,7 @@ record FlappingLinks(List<String> nodes, String detail, Disturbance disturbance,
     }
 
     static FlappingLinks plan(Chance chance, NodeNames cast) {
-        var sides = BrokenLinks.Sides.of(chance, cast.everybody());
+        var sides = BrokenLinks.Sides.of(chance, cast);
         var period = chance.between(SHORTEST, LONGEST);
         return new FlappingLinks(
                 cast.everybody(),

@@ -84,6 +84,29 @@ class ScheduleTest {
         }
     }
 
+    @Test
+    void sixNodesFormThreeSitesAndTheSpareOneJoinsTheFirst() {
+        var cast = NodeNames.of(5).atSites(3);
+        assertThat(cast.everybody().stream().map(node -> cast.site(node).orElseThrow()))
+                .containsExactly("a", "a", "b", "b", "c", "c", "a");
+        assertThat(CAST.site("n1")).isEmpty();
+    }
+
+    @Test
+    void partitionsSeparateWholeSitesAndAlsoNeighbours() {
+        var cast = NodeNames.of(5).atSites(3);
+        var whole = 0;
+        for (var seed = 0; seed < 100; seed++) {
+            var cut = BrokenLinks.partition(new Chance(seed), cast).disturbance().cut();
+            assertThat(cut).isNotEmpty();
+            if (cut.stream()
+                    .noneMatch(link -> cast.site(link.from()).equals(cast.site(link.to())))) {
+                whole++;
+            }
+        }
+        assertThat(whole).isBetween(35, 70);
+    }
+
     private static Schedule schedule(long seed) {
         return Schedule.of(seed, TIME, CAST, FaultKind.all());
     }
