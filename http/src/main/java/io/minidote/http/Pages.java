@@ -41,6 +41,7 @@ final class Pages {
                     script("advice"),
                     script("replicas"),
                     script("shards"),
+                    script("sites"),
                     script("data"),
                     script("editors"),
                     script("documents"),

@@ -107,6 +107,35 @@ class ConsoleTest {
     }
 
     @Test
+    void sitesAreShownWithTheRouteOfAChosenOrigin() {
+        show("/");
+        browser.awaitElement(".map");
+        browser.evaluate(
+                """
+                (async () => {
+                  const status = await (await fetch('/v1/status')).json();
+                  const [, near, far] = status.members;
+                  status.members.forEach(each => Object.assign(each,
+                    { site: each === far ? '<i>' : 'x', connected: true, lacks_updates: 5, lag_seconds: 1.6 }));
+                  status.sources = { [near.replica]: near.replica, [far.replica]: near.replica };
+                  const { clusterView } = await import('./cluster.js');
+                  const view = clusterView({ nodes: new Map([['', status]]) });
+                  document.body.append(view.map(each => each?.querySelector?.('[data-key=sites]')).find(Boolean));
+                  status.members[1].connected = false;
+                  window.pathsAfterCut = clusterView({ nodes: new Map([['', status]]) })
+                    .flatMap(each => [...each?.querySelectorAll?.('.sites path.near') ?? []]).length;
+                })()
+                """);
+        browser.await("pathsAfterCut", "0");
+        browser.awaitTexts(".site h3", "<i>", "x");
+        browser.awaitTexts(".sites .warn-edge:not([title^=n1]) b", "n2");
+        browser.awaitTexts(".sites path.far.assumed", "n3 to n2");
+        browser.awaitTexts(".sites path.near", "n2 to n1");
+        browser.click(".sites [title^=n2]");
+        browser.awaitTexts(".sites path", "n2 to n1");
+    }
+
+    @Test
     void allShardsAreShown() throws IOException {
         var shards =
                 List.of(

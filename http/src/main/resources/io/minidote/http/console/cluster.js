@@ -6,6 +6,7 @@ import { advice, isPresent } from './advice.js';
 import { bytes, count, duration } from './numbers.js';
 import { replicasOfKey } from './replicas.js';
 import { shards } from './shards.js';
+import { siteMap, siteNames } from './sites.js';
 
 // Above this number of members, they are shown only in a table.
 const ON_MAP = 9;
@@ -14,14 +15,18 @@ const IN_MATRIX = 60;
 // Seconds. With a smaller lag, an update is only on its way, and the member is not behind.
 const ON_THE_WAY = 1;
 
+// The same for a member at another site, which may report only once a second.
+const ON_THE_WAY_IF_DISTANT = 3;
+
 export function clusterView(state) {
   const status = withCuts(state);
-  const members = status.members.filter(isPresent).sort(byName);
+  const members = status.members.filter(isPresent).map(withLag(status)).sort(bySiteAndName);
   return [
     h('div', { class: 'advice', 'data-key': 'advice' }, advice(status)),
     state.shards && shards(state.shards),
     h('div', { class: 'columns', 'data-key': 'map' },
-      members.length > 1 && members.length <= ON_MAP ? map(state, members) : wall(members),
+      siteNames(members).filter(Boolean).length > 1 ? sites(state, status, members)
+        : members.length > 1 && members.length <= ON_MAP ? map(state, members) : wall(members),
       replicasOfKey(state)),
     charts(state.pulse),
     h('section', { class: 'card', 'data-key': 'members' },
@@ -45,13 +50,18 @@ function withCuts(state) {
   return { ...status, members };
 }
 
+function withLag(status) {
+  const here = status.members.find(member => member.self)?.site;
+  return member => ({ ...member, lags: member.lag_seconds > (member.site === here ? ON_THE_WAY : ON_THE_WAY_IF_DISTANT) });
+}
+
 // Numeric order: n2 precedes n10.
 const names = new Intl.Collator('en', { numeric: true });
-const byName = (a, b) => names.compare(a.name, b.name);
+const bySiteAndName = (a, b) => names.compare(a.site ?? '', b.site ?? '') || names.compare(a.name, b.name);
 
 const short = replica => replica.split('#')[0];
 
-const condition = member => (!member.self && member.connected === false ? 'bad' : member.lag_seconds > ON_THE_WAY ? 'warn' : '');
+const condition = member => (!member.self && member.connected === false ? 'bad' : member.lags ? 'warn' : '');
 
 // Replaces the map if there are too many members for it, or only one.
 function wall(members) {
@@ -85,6 +95,16 @@ function links(state, members) {
   return all;
 }
 
+function sites(state, status, members) {
+  const owner = ({ a, b }) => owning(state, a.name, b.name) ?? owning(state, b.name, a.name);
+  const cutting = state.pulse?.test_faults && {
+    isPossible: owner,
+    cut: link => act(owner(link).node, ['cut', owner(link).peer]),
+    heal: ({ a, b }) => heal(state, a.name, b.name),
+  };
+  return siteMap({ status, statuses: [...state.nodes.values()].filter(Boolean), members, links: links(state, members), describe, cutting });
+}
+
 function map(state, members) {
   const places = new Map(members.map((member, i) => [member.name, place(i, members.length)]));
   const busy = state.pulse?.link_bytes_per_second.at(-1) > 3000;
@@ -114,13 +134,17 @@ function place(i, all) {
 
 const at = ({ x, y }) => ({ left: `${x}%`, top: `${y}%` });
 
-function node(member, where) {
+function describe(member) {
   const isDown = !member.self && member.connected === false;
   const lacks = member.lacks_updates ?? 0;
-  const isBehind = lacks > 0 && member.lag_seconds > ON_THE_WAY;
+  const isBehind = lacks > 0 && member.lags;
   const said = member.self ? 'this node' : member.state !== 'member' ? member.state
     : isBehind ? `lacks ${count(lacks)} · ${duration(member.lag_seconds)}` : isDown ? 'not heard' : 'up to date';
-  const edge = isDown ? 'bad-edge' : isBehind ? 'warn-edge' : '';
+  return { said, edge: isDown ? 'bad-edge' : isBehind ? 'warn-edge' : '' };
+}
+
+function node(member, where) {
+  const { said, edge } = describe(member);
   return h('div', { class: `place ${edge} ${member.self ? 'here' : ''}`, style: at(where), 'data-key': member.name },
     h('b', {}, member.name), h('span', {}, said));
 }
@@ -148,7 +172,7 @@ function owning(state, name, peer) {
 async function heal(state, a, b) {
   for (const owner of [owning(state, a, b), owning(state, b, a)]) {
     const member = owner && state.nodes.get(owner.node)?.members.find(each => each.name === owner.peer);
-    if (member?.cut_off) await act(owner.node, ['heal', owner.peer, '--timeout', '1 s']);
+    if (member?.cut_off) await act(owner.node, ['heal', owner.peer, '--timeout', '5 s']);
   }
 }
 
@@ -236,7 +260,7 @@ function link(member) {
 // The number of updates of each member that another one lacks.
 function matrix(status, members) {
   const others = members.filter(member => member.lacks_updates_of).slice(0, IN_MATRIX);
-  const lacking = others.filter(member => member.lacks_updates > 0 && member.lag_seconds > ON_THE_WAY);
+  const lacking = others.filter(member => member.lacks_updates > 0 && member.lags);
   if (lacking.length === 0) return null;
   const origins = members.filter(member => member.replica).slice(0, IN_MATRIX);
   return h('section', { class: 'card', 'data-key': 'matrix' },

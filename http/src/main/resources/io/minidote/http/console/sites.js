@@ -1,0 +1,110 @@
+// The map of a cluster with sites: a column for each site, and the route of one origin's updates.
+
+import { h, show } from './dom.js';
+import { bytes } from './numbers.js';
+
+// Pixels. Routes between sites run above the columns and through the gaps; those within a site at
+// the right of its nodes.
+const [WIDTH, GAP, TOP, HEAD, ROW, NODE_HEIGHT, LEFT, RIGHT, BEND] = [160, 18, 22, 36, 54, 46, 9, 26, 7];
+
+// Maximum number of broken links that are named.
+const NAMED = 6;
+
+// The name of the origin whose route is shown.
+let chosen;
+
+const short = replica => replica.split('#')[0];
+const siteOf = member => member.site ?? '';
+
+export const siteNames = members => [...new Set(members.map(siteOf))].sort();
+
+// The known steps of an origin's updates, each from a source to a member.
+function route(origin, members, statuses) {
+  const steps = new Map();
+  for (const { replica, sources } of statuses) {
+    const source = sources?.[origin.replica];
+    if (source) steps.set(short(replica), { from: short(source), to: short(replica) });
+  }
+  for (const { from } of [...steps.values()]) {
+    if (from !== origin.name && !statuses.some(each => short(each.replica) === from)) steps.set(from, { from: origin.name, to: from, isAssumed: true });
+  }
+  return [...steps.values()].filter(({ from, to }) => [from, to].every(name => members.some(each => each.name === name)));
+}
+
+// A path along horizontal and vertical lines, with round corners and an arrowhead.
+function arrow(points) {
+  const toward = ([x, y], [toX, toY]) => [x + BEND * Math.sign(toX - x), y + BEND * Math.sign(toY - y)];
+  const corners = points.slice(1, -1).map((each, i) => `L${toward(each, points[i])} Q${each} ${toward(each, points[i + 2])}`);
+  const [x, y] = points.at(-1);
+  const back = x + 5 * Math.sign(points.at(-2)[0] - x);
+  return `M${points[0]} ${corners.join(' ')} L${x},${y} M${back},${y - 4} L${x},${y} L${back},${y + 4}`;
+}
+
+function step({ from, to, isAssumed }, places) {
+  const [a, b] = [places.get(from), places.get(to)];
+  const isNear = a.x === b.x;
+  const edge = a.x + WIDTH - RIGHT;
+  const points = isNear ? [[edge, a.y], [edge + 17, a.y], [edge + 17, b.y], [edge + 2, b.y]]
+    : [[a.x + LEFT, a.y], [a.x - GAP / 2, a.y], [a.x - GAP / 2, TOP / 3], [b.x - GAP / 2, TOP / 3], [b.x - GAP / 2, b.y], [b.x + LEFT - 2, b.y]];
+  return h('path', { class: `${isNear ? 'near' : 'far'} ${isAssumed ? 'assumed' : ''}`, d: arrow(points) }, h('title', {}, `${from} to ${to}`));
+}
+
+function column(site, rows, { status, links, cutting }) {
+  const traffic = status.sites?.find(each => each.name === site);
+  const outward = links.filter(({ a, b }) => (siteOf(a) === site) !== (siteOf(b) === site));
+  const isCut = outward.every(link => link.cut);
+  return h('div', { class: `site ${isCut ? 'cut' : ''}`, style: { width: `${WIDTH}px`, marginLeft: `${GAP}px` }, 'data-key': `site ${site}` },
+    h('h3', { title: site, style: { height: `${HEAD + rows * ROW}px` } }, site || 'no site'),
+    traffic && h('dl', { title: `The traffic of ${short(status.replica)} with this site since its start, compressed` },
+      h('dt', {}, 'sent to'), h('dd', {}, bytes(traffic.sent_bytes)), h('dt', {}, 'got from'), h('dd', {}, bytes(traffic.received_bytes))),
+    cutting && outward.every(cutting.isPossible) && h('button', {
+      'aria-label': `${isCut ? 'Heal' : 'Cut off'} site ${site}`,
+      on: { click: () => outward.forEach(isCut ? cutting.heal : cutting.cut) },
+    }, isCut ? 'Heal' : 'Cut off'));
+}
+
+function content(cluster) {
+  const { members, statuses, links, describe } = cluster;
+  const sites = siteNames(members);
+  const groups = sites.map(site => members.filter(each => siteOf(each) === site));
+  const rows = Math.max(...groups.map(group => group.length));
+  const places = new Map(groups.flatMap((group, i) => group.map((each, row) =>
+    [each.name, { x: GAP + i * (WIDTH + GAP), y: TOP + HEAD + row * ROW + NODE_HEIGHT / 2 }])));
+  const self = members.find(each => each.self) ?? members[0];
+  // A node knows only the routes that lead to itself.
+  const origin = members.find(each => each.name === chosen) ?? (statuses.length > 1 ? self : members.find(each => each.site !== self.site));
+  const down = links.filter(link => link.up === false).map(({ a, b }) => [a.name, b.name]);
+  // A cut is known only at the end that has made it.
+  const steps = route(origin, members, statuses).filter(({ from, to }) => !down.some(ends => ends.includes(from) && ends.includes(to)));
+  const broken = down.map(ends => ends.join('–'));
+
+  function node(member) {
+    const { x, y } = places.get(member.name);
+    const { said, edge } = describe(member);
+    const click = event => {
+      chosen = member.name;
+      show(event.target.closest('section'), content(cluster));
+    };
+    return h('button', {
+      class: `member ${edge}`, 'data-key': member.replica ?? member.name, 'aria-pressed': String(member === origin), title: `${member.name}: ${said}`, on: { click },
+      style: { left: `${x + LEFT}px`, top: `${y - NODE_HEIGHT / 2}px`, width: `${WIDTH - LEFT - RIGHT}px`, height: `${NODE_HEIGHT}px` },
+    }, h('b', {}, member.name), h('span', {}, said));
+  }
+
+  return [
+    h('div', { class: 'head' }, h('h2', {}, 'Sites'), h('span', { class: 'quiet small' }, `the route of ${origin.name}'s updates; click a node for its route`)),
+    h('div', { class: 'scroll' }, h('div', { class: 'sites', style: { paddingTop: `${TOP}px` } },
+      sites.map(site => column(site, rows, cluster)),
+      h('svg', { role: 'img', 'aria-label': `Route: ${steps.map(({ from, to }) => `${from} to ${to}`).join(', ') || 'none'}` }, steps.map(each => step(each, places))),
+      groups.flat().map(node))),
+    h('p', { class: 'legend quiet small' }, h('span', { class: 'far' }, 'between sites'), h('span', { class: 'near' }, 'within a site'),
+      steps.some(each => each.isAssumed) && h('span', { class: 'assumed' }, 'assumed')),
+    broken.length > 0 && h('p', { class: 'bad small' }, `No link: ${broken.slice(0, NAMED).join(', ')}${broken.length > NAMED ? ` and ${broken.length - NAMED} more` : ''}`),
+    statuses.length < members.length && h('p', { class: 'quiet small' }, 'Routes to other nodes appear if these are in http.consoles and answer.'),
+  ];
+}
+
+// `cluster` has this node's `status`, the `statuses` of all nodes that answer, the `members`, their
+// `links`, a function to `describe` a member, and with test.faults the functions for `cutting` links.
+export const siteMap = cluster =>
+  h('section', { class: `card ${siteNames(cluster.members).length > 3 ? 'broad' : ''}`, 'data-key': 'sites' }, content(cluster));
