@@ -73,6 +73,23 @@ final class MetricsBuilder implements MetricSink {
     }
 
     @Override
+    public void pairs(
+            String name,
+            String help,
+            String keyLabel,
+            String valueLabel,
+            Map<String, String> pairs) {
+        var gauge = GaugeSnapshot.builder().name(name).help(help);
+        pairs.forEach((key, value) ->
+                gauge.dataPoint(
+                        GaugeDataPointSnapshot.builder()
+                                .labels(Labels.of(keyLabel, key, valueLabel, value))
+                                .value(1)
+                                .build()));
+        all.metricSnapshot(gauge.build());
+    }
+
+    @Override
     public void counter(String name, String help, long value) {
         all.metricSnapshot(
                 CounterSnapshot.builder()

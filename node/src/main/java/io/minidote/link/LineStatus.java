@@ -10,6 +10,7 @@ import java.util.Optional;
 /// @param isCompressed whether this node compresses what it sends
 /// @param plainBytes all bytes sent, before compression
 /// @param wireBytes the same after compression, without what TLS and TCP add
+/// @param receivedWireBytes all bytes received, counted in the same way
 /// @param unfinishedBytes the rest of the messages whose beginning has been sent
 /// @param bytesPerSecond of messages, before compression, in the last seconds
 public record LineStatus(
@@ -17,8 +18,9 @@ public record LineStatus(
         boolean isCompressed,
         long plainBytes,
         long wireBytes,
+        long receivedWireBytes,
         long unfinishedBytes,
         long bytesPerSecond) {
 
-    public static final LineStatus NONE = new LineStatus(Optional.empty(), false, 0, 0, 0, 0);
+    public static final LineStatus NONE = new LineStatus(Optional.empty(), false, 0, 0, 0, 0, 0);
 }

@@ -4,6 +4,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.link.LinkStatus;
 import io.minidote.node.report.MembersReport;
 import io.minidote.node.report.PeerBacklog;
+import io.minidote.node.report.SitesReport;
 import io.minidote.node.report.StatusReport;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
@@ -45,6 +46,7 @@ public record NodeStatistics(
         long droppedMessages,
         long malformedMessages,
         Optional<LinkStatus> link,
+        SitesReport sites,
         Latencies updates,
         Latencies syncs,
         SortedMap<String, Long> refusals) {
@@ -107,6 +109,7 @@ public record NodeStatistics(
                 report.dropped(),
                 report.malformed(),
                 report.link(),
+                report.sites(),
                 latencies(gateway.updates()),
                 latencies(loop.writer().syncs()),
                 gateway.refusals().counts());

@@ -7,6 +7,7 @@ import io.minidote.node.report.CertificateReport;
 import io.minidote.node.report.FaultsReport;
 import io.minidote.node.report.ShardReport;
 import io.minidote.node.report.ShardStatus;
+import io.minidote.node.report.SitesReport;
 import io.minidote.node.report.StatusReport;
 import io.minidote.node.report.StrongReport;
 import io.minidote.replica.Status;
@@ -54,6 +55,7 @@ final class Reports {
                 new FaultsReport(replica, unnamed(node)),
                 certificates(node),
                 runtime.link.map(here -> here.status()),
+                SitesReport.of(replica, loop.statusReader().traffic().totals()),
                 runtime.cuttable.map(here -> here.cuts()).orElseGet(TreeSet::new),
                 loop.capacities().reports(),
                 runtime.reissuer.progress(),

@@ -27,6 +27,7 @@ public final class StatusReader {
     private volatile Optional<Status> status = Optional.empty();
     private volatile long peakMemory;
     private final LagTracker timeline = new LagTracker();
+    private final SiteTraffic traffic = new SiteTraffic();
     private final ClockAlarm clockAlarm = new ClockAlarm();
 
     // Only the thread that takes a turn knows the rest.
@@ -49,6 +50,10 @@ public final class StatusReader {
     /// The most that the data has taken, in bytes.
     public long peakMemory() {
         return peakMemory;
+    }
+
+    public SiteTraffic traffic() {
+        return traffic;
     }
 
     /// How far a replica that has what `has` covers is behind `shown`, which is shown now.

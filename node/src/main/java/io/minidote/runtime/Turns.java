@@ -342,7 +342,11 @@ final class Turns {
         memory.inspected(seen);
         node.strong.inspected(seen);
         seen.states().fetching().ifPresent(this::checkDonor);
-        node.link.ifPresent(link -> pacing.noteDistance(shortestRoundTrip(link.status())));
+        node.link.ifPresent(link -> {
+            var links = link.status();
+            pacing.noteDistance(shortestRoundTrip(links));
+            statusReader.traffic().note(seen.upgrade().sites(), links.peers());
+        });
         node.writer.noteMemory(seen.memory().used());
         capacities.tell(
                 node.clock.now(),

@@ -75,6 +75,17 @@ final class MeterSink implements MetricSink {
     }
 
     @Override
+    public void pairs(
+            String name,
+            String help,
+            String keyLabel,
+            String valueLabel,
+            Map<String, String> pairs) {
+        pairs.forEach(
+                (key, value) -> gauge(name, help, Tags.of(keyLabel, key, valueLabel, value), 1));
+    }
+
+    @Override
     public void counter(String name, String help, long value) {
         counter(name, help, Tags.empty(), (double) value);
     }

@@ -154,6 +154,7 @@ final class Inbound {
         if (known == null) {
             introduced(frame);
         } else if (known.heard(this)) {
+            known.receivedWireBytes.addAndGet(Integer.BYTES + (long) length);
             received(
                     known,
                     frame instanceof LinkFrame.Packed packed ? unpack(packed) : frame,
@@ -276,10 +277,13 @@ final class Inbound {
     }
 
     /// Blocks only if the caller reads no receipts; it then counts as silent.
-    private void answer(LinkFrame frame) throws IOException {
+    ///
+    /// @return the bytes of the frame, with its length
+    private int answer(LinkFrame frame) throws IOException {
         var bytes = frame.encode(64);
         try {
             connection.send(bytes, 0, bytes.length);
+            return Integer.BYTES + bytes.length;
         } catch (Exception gone) {
             throw new IOException(gone);
         }
@@ -304,16 +308,18 @@ final class Inbound {
                     keep(from, new LinkFrame.Piece(Priority.BULK, piece, last), receiver);
             case LinkFrame.Piece piece when isExtended -> keep(from, piece, receiver);
             case LinkFrame.Ping(var wantsPacked) when isExtended ->
-                    confirm(wantsPacked && acceptPacked());
+                    confirm(from, wantsPacked && acceptPacked());
             case LinkFrame.Piece _, LinkFrame.Ping _ ->
                     throw new Refused("it sends extended frames, which its hello did not announce");
             case LinkFrame.Packed _ -> throw new Refused("its frame is compressed twice");
         }
     }
 
-    private void confirm(boolean acceptsPacked) {
+    private void confirm(Peer to, boolean acceptsPacked) {
         try {
-            answer(new LinkFrame.Receipt(acceptsPacked));
+            var bytes = answer(new LinkFrame.Receipt(acceptsPacked));
+            to.plainBytes.addAndGet(bytes);
+            to.wireBytes.addAndGet(bytes);
         } catch (IOException gone) {
             // The frames that have arrived can still be read.
         }

@@ -184,6 +184,7 @@ final class Outbound implements Runnable {
 
         refusals.welcome(address.place());
         LOG.debug("{}: connected to {}", self.name(), address);
+        open.countAnswers(peer.receivedWireBytes);
         try (var out = new Transmitter(open, peer, self.line(), introduction.isExtended())) {
             peer.transmitter = out;
             peer.hasAnswered = true;

@@ -31,6 +31,7 @@ final class Peer {
     final AtomicLong receivedBytes = new AtomicLong();
     final AtomicLong plainBytes = new AtomicLong();
     final AtomicLong wireBytes = new AtomicLong();
+    final AtomicLong receivedWireBytes = new AtomicLong();
     final Throughput throughput = new Throughput(System.nanoTime());
     final Reachability reachability;
 

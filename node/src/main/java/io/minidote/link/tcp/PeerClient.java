@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jgroups.Address;
 import org.jgroups.blocks.cs.Connection;
@@ -42,6 +43,8 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
     private volatile @Nullable String certified;
 
     private volatile @Nullable Consumer<LinkFrame.Receipt> receipts;
+
+    private volatile AtomicLong receivedBytes = new AtomicLong();
 
     /// The address of this node in the hello.
     private @Nullable PeerAddress own;
@@ -143,6 +146,11 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
         receipts = listener;
     }
 
+    /// Adds the bytes of all further answers to `counter`.
+    void countAnswers(AtomicLong counter) {
+        receivedBytes = counter;
+    }
+
     /// Sends an encoded frame.
     void write(byte[] bytes) throws Exception {
         if (!isConnected()) {
@@ -191,6 +199,7 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
             }
             var bytes = new byte[length];
             in.readFully(bytes);
+            receivedBytes.addAndGet(Integer.BYTES + (long) length);
             switch (LinkFrame.decode(bytes)) {
                 case Decoded.Value<LinkFrame>(LinkFrame.Receipt receipt) when expecting != null ->
                         expecting.accept(receipt);

@@ -219,6 +219,7 @@ final class Transmitter implements AutoCloseable {
                 open.filter(each -> each.isAccepted).isPresent(),
                 peer.plainBytes.get(),
                 peer.wireBytes.get(),
+                peer.receivedWireBytes.get(),
                 open.map(each -> each.unfinishedBytes).orElse(0L),
                 peer.throughput.bytesPerSecond());
     }

@@ -26,6 +26,14 @@ public interface MetricSink {
     /// A gauge for each value of a label.
     void gauge(String name, String help, String label, Map<String, ? extends Number> values);
 
+    /// A gauge of 1 for each entry, with its key and its value as labels.
+    void pairs(
+            String name,
+            String help,
+            String keyLabel,
+            String valueLabel,
+            Map<String, String> pairs);
+
     /// @param name without `_total`
     void counter(String name, String help, long value);
 

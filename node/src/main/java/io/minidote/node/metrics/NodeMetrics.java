@@ -9,6 +9,7 @@ import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
 import io.minidote.node.Node;
 import io.minidote.node.NodeStatistics;
+import io.minidote.node.report.SitesReport;
 import io.minidote.node.report.Unready;
 import io.minidote.replica.CopyStatus;
 import io.minidote.replica.Faults;
@@ -31,6 +32,9 @@ public record NodeMetrics(
         ReplicaAccess access, Optional<Node> started, Map<String, Long> doorBytes, String version) {
 
     private static final String MEMBER = "member";
+
+    /// Operators often give the label `site` to the scraped node itself.
+    private static final String PEER_SITE = "peer_site";
 
     public void report(MetricSink metrics) {
         var unready =
@@ -76,6 +80,7 @@ public record NodeMetrics(
                     strong(node.replica(), metrics);
                     links(node, metrics);
                     lines(node, metrics);
+                    sites(node.sites(), metrics);
                     disk(node, metrics);
                     memory(node, metrics);
                     transfers(node, metrics);
@@ -326,6 +331,34 @@ public record NodeMetrics(
                         + " their content is sent again.",
                 MEMBER,
                 ofLinks(node, LinkStatus.Peer::dropped));
+    }
+
+    private static void sites(SitesReport sites, MetricSink metrics) {
+        var sent = new TreeMap<String, Long>();
+        var received = new TreeMap<String, Long>();
+        sites.traffic()
+                .forEach((site, volume) -> {
+                    sent.put(site, volume.sent());
+                    received.put(site, volume.received());
+                });
+        metrics.counter(
+                "minidote_site_sent_bytes",
+                "Bytes sent to the members at a site, after compression.",
+                PEER_SITE,
+                sent);
+        metrics.counter(
+                "minidote_site_received_bytes",
+                "Bytes received from the members at a site, before decompression.",
+                PEER_SITE,
+                received);
+        var sources = new TreeMap<String, String>();
+        sites.sources().forEach((origin, source) -> sources.put(origin.name(), source.name()));
+        metrics.pairs(
+                "minidote_origin_source",
+                "1 for each origin and its source, the peer that sends its updates to this node.",
+                "origin",
+                "source",
+                sources);
     }
 
     private static void lines(NodeStatistics node, MetricSink metrics) {

@@ -18,12 +18,15 @@ record LineReport(String name, LineStatus line, PeerBacklog backlog) {
     }
 
     /// The lines to all connected peers in words; empty if there are none.
-    static Optional<String> text(Status replica, LinkStatus link) {
+    ///
+    /// @param onlySlow whether lines that keep up are left out
+    static Optional<String> text(Status replica, LinkStatus link, boolean onlySlow) {
         return Optional.of(
                         link.peers().entrySet().stream()
                                 .filter(peer -> peer.getValue().connected())
                                 .map(peer -> of(replica, peer.getKey(), peer.getValue()))
                                 .filter(report -> report.line().plainBytes() > 0)
+                                .filter(report -> !onlySlow || report.backlog().isSlow())
                                 .map(LineReport::text)
                                 .collect(Collectors.joining("; ")))
                 .filter(text -> !text.isEmpty());

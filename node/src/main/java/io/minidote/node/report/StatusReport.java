@@ -70,6 +70,7 @@ public record StatusReport(
         FaultsReport faults,
         CertificateReport certificates,
         Optional<LinkStatus> link,
+        SitesReport sites,
         SortedSet<String> cuts,
         Map<String, Capacity> capacities,
         List<ReissueProgress> aside,
@@ -316,6 +317,7 @@ public record StatusReport(
     SequencedMap<String, Object> values() {
         var values = identity();
         values.put("members", cluster().members());
+        values.putAll(sites.values());
         values.put("upgrade", upgrade());
         values.put("copies", new CopiesReport(replica.copies()).values());
         values.put("strong", strong.values());

@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
@@ -164,14 +163,14 @@ public final class StatusText {
         if (!report.unprotected().isEmpty()) {
             facts.put("ports", "UNPROTECTED: " + String.join("; ", report.unprotected()));
         }
-        sitesText().ifPresent(sites -> facts.put("sites", sites));
+        facts.putAll(report.sites().facts());
         new CopiesReport(replica.copies()).line().ifPresent(line -> facts.put("copies", line));
         if (!report.strong().isEmpty()) {
             facts.put("strong", report.strong().line());
         }
         facts.put("stability", stabilityText());
         report.link()
-                .flatMap(link -> LineReport.text(replica, link))
+                .flatMap(link -> LineReport.text(replica, link, report.sites().isLarge()))
                 .ifPresent(lines -> facts.put("links", lines));
         if (replica.membership().remaining().size() > 1) {
             facts.put("compared", report.comparison().line());
@@ -290,23 +289,6 @@ public final class StatusText {
         return facts;
     }
 
-    private Optional<String> sitesText() {
-        var sites = replica.upgrade().sites().byMember();
-        var names = new TreeMap<String, String>();
-        for (var member : replica.membership().remaining()) {
-            names.merge(
-                    sites.getOrDefault(member, "without node.site"),
-                    member.name(),
-                    (before, next) -> before + ", " + next);
-        }
-        return sites.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        names.entrySet().stream()
-                                .map(site -> site.getKey() + ": " + site.getValue())
-                                .collect(Collectors.joining("; ")));
-    }
-
     private Optional<String> statesText() {
         var states = replica.states();
         var words = new ArrayList<String>();
@@ -360,12 +342,18 @@ public final class StatusText {
         if (unstable == 0) {
             return "everything is stable";
         }
+        var waitedFor = report.waitedFor();
+        var named = report.sites().isLarge() ? 1 : waitedFor.size();
         var blocking =
-                report.waitedFor().stream()
+                waitedFor.stream()
+                        .limit(named)
                         .map(member ->
                                 "%s, which has not confirmed %s"
                                         .formatted(member.replica(), count(member.behind())))
                         .collect(Collectors.joining(", "));
+        if (waitedFor.size() > named) {
+            blocking += ", and %d more".formatted(waitedFor.size() - named);
+        }
         return "%s updates are not stable yet%s"
                 .formatted(count(unstable), blocking.isEmpty() ? "" : ": waiting for " + blocking);
     }
