@@ -73,6 +73,10 @@ class MixedReleasesTest {
     private final List<String> arguments = new ArrayList<>();
 
     private List<NodePlace> places = List.of();
+
+    /// The `node.site` of each node; empty for none.
+    private List<String> sites = List.of("", "", "");
+
     private int drawn;
     private volatile boolean writing;
     private volatile int enough;
@@ -129,6 +133,9 @@ class MixedReleasesTest {
     @ParameterizedTest
     @MethodSource
     void laterReleaseIsUpgradedAndItsStrongKeysStayStrong(Released release) throws Exception {
+        if (release == Released.LAST) {
+            sites = List.of("x", "x", "y");
+        }
         start(release, "--http-port=off", "--script-timeout=60s");
         awaitNewFormats();
         for (var database : List.of("0", DATABASE)) {
@@ -149,8 +156,12 @@ class MixedReleasesTest {
         earlierNodeFollowsACopiedConsumerAndAReadOnlyMember();
         statesAreEqual();
         earlierNodeJoinsWithAnEmptyDisk(release);
+        assertThat(upgradeStatus(0)).contains("\"complete\":false");
+        awaitEntriesOfTheLastNode(2);
         upgrade(LAST);
         awaitNewFormats();
+        awaitEntriesOfTheLastNode(release == Released.LAST ? 1 : 2);
+        everyNodeSeesWhatEachWrites();
         eachNodeDrawsTheNextNumber();
         noWriteIsLost();
     }
@@ -166,7 +177,10 @@ class MixedReleasesTest {
         call(0, "SAVE").text();
         everyNodeSeesWhatEachWrites();
         upgraded.remove(0).close();
-        earlier.put(0, NodeProcess.start(places.getFirst(), build(release), NODES, arguments));
+        earlier.put(
+                0,
+                NodeProcess.start(
+                        places.getFirst(), build(release), NODES, withSite(0, arguments)));
         earlier.get(0).awaitServing(SOON);
         assertThat(replica(0)).isEqualTo(replica);
         assertThat(places.getFirst().log()).content().doesNotContain("passed over");
@@ -175,6 +189,37 @@ class MixedReleasesTest {
         }
         everyNodeSeesWhatEachWrites();
         noWriteIsLost();
+    }
+
+    /// Waits until `count` other nodes get the last node's updates directly, and the rest through a
+    /// peer.
+    private void awaitEntriesOfTheLastNode(int count) throws IOException {
+        var origin = replica(LAST);
+        await().atMost(SOON)
+                .untilAsserted(() -> {
+                    var sources = new ArrayList<String>();
+                    for (var i = 0; i < LAST; i++) {
+                        var status = call(i, "MINIDOTE.ADMIN", "status", "--json").text();
+                        sources.add(
+                                JsonMapper.shared()
+                                        .readTree(status)
+                                        .path("sources")
+                                        .path(origin)
+                                        .asString(""));
+                    }
+                    assertThat(sources)
+                            .doesNotContain("")
+                            .filteredOn(origin::equals)
+                            .hasSize(count);
+                });
+    }
+
+    private List<String> withSite(int index, List<String> flags) {
+        var all = new ArrayList<>(flags);
+        if (!sites.get(index).isEmpty()) {
+            all.add("--node-site=" + sites.get(index));
+        }
+        return all;
     }
 
     private String replica(int index) throws IOException {
@@ -189,7 +234,10 @@ class MixedReleasesTest {
                 List.of(
                         "--http-port=off",
                         "--join=" + NodePlace.HOST + ":" + places.getFirst().peerPort());
-        earlier.put(LAST, NodeProcess.start(places.get(LAST), build(release), NODES, joining));
+        earlier.put(
+                LAST,
+                NodeProcess.start(
+                        places.get(LAST), build(release), NODES, withSite(LAST, joining)));
         earlier.get(LAST).awaitServing(SOON);
         everyNodeSeesWhatEachWrites();
         statesAreEqual();
@@ -240,7 +288,9 @@ class MixedReleasesTest {
         arguments.addAll(List.of(flags));
         arguments.add("--nodes=" + peers());
         for (var index : FOUNDERS) {
-            earlier.put(index, NodeProcess.start(places.get(index), build, NODES, arguments));
+            earlier.put(
+                    index,
+                    NodeProcess.start(places.get(index), build, NODES, withSite(index, arguments)));
         }
         for (var node : earlier.values()) {
             node.awaitServing(SOON);
@@ -268,6 +318,8 @@ class MixedReleasesTest {
                 Map.of(
                         "node.name",
                         place.name(),
+                        "node.site",
+                        sites.get(index),
                         finding.getKey(),
                         finding.getValue(),
                         "peer.port",
