@@ -4,6 +4,7 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.DurationConverter;
 import io.minidote.client.ExitCode;
 import io.minidote.link.Bandwidth;
+import io.minidote.link.tcp.Hellos;
 import io.minidote.local.ClusterCertificate;
 import io.minidote.local.Folders;
 import io.minidote.local.LocalCluster;
@@ -24,10 +25,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
@@ -53,6 +58,7 @@ import picocli.CommandLine.TypeConversionException;
             "  minidote cluster --nodes 5 --redis-port 7001",
             "  minidote cluster --shards 3                   three shards of three nodes",
             "  minidote cluster --round-trip 80ms --bandwidth 10mbit",
+            "  minidote cluster --nodes 6 --sites 3 --round-trip 80ms",
             "  minidote cluster --data-dir ./my-cluster      keeps its data"
         })
 final class ClusterCommand implements Callable<Integer> {
@@ -77,6 +83,14 @@ final class ClusterCommand implements Callable<Integer> {
             paramLabel = "N",
             description = "Divide the keys among this number of shards, for Redis Cluster clients.")
     private @Nullable Integer shards;
+
+    @Option(
+            names = "--sites",
+            paramLabel = "N",
+            description =
+                    "Divide the nodes, of each shard, among this number of sites: a, b, and so on."
+                            + " --round-trip and --bandwidth then apply only between sites.")
+    private @Nullable Integer sites;
 
     @Option(
             names = "--redis-port",
@@ -168,6 +182,7 @@ final class ClusterCommand implements Callable<Integer> {
                     "--round-trip is %d ms, but must be at most 1 s"
                             .formatted(roundTrip.toMillis()));
         }
+        checkSites();
         check("--redis-port", redisPort, MOST_PORT - allNodes() + 1);
         check("--peer-port", peerPort, MOST_PORT - allNodes() + 1);
         if (data != null) {
@@ -227,6 +242,56 @@ final class ClusterCommand implements Callable<Integer> {
                 ExitCode.FAILED, "all nodes have ended; their logs are in " + folder);
     }
 
+    private void checkSites() {
+        if (sites == null) {
+            return;
+        }
+        if (sites < 1 || sites > nodes) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--sites is %d, but must be 1 to %d with --nodes %d"
+                            .formatted(sites, nodes, nodes));
+        }
+        if (tls && isSlow()) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "--tls hides the site of a connection from the relays for --round-trip and"
+                            + " --bandwidth; leave out --tls or --sites");
+        }
+    }
+
+    /// Consecutive nodes share a site.
+    private Optional<String> site(NodePlace place) {
+        return Optional.ofNullable(sites)
+                .map(count -> Character.toString('a' + index(place) % nodes * count / nodes));
+    }
+
+    private List<String> siteArguments(NodePlace place) {
+        return site(place).map(site -> "--node-site=" + site).stream().toList();
+    }
+
+    /// The names of the nodes at each site.
+    private Map<String, List<String>> bySite(List<NodePlace> places) {
+        var names = new TreeMap<String, List<String>>();
+        for (var place : places) {
+            site(place)
+                    .ifPresent(site ->
+                            names.computeIfAbsent(site, _ -> new ArrayList<>()).add(place.name()));
+        }
+        return names;
+    }
+
+    /// A node has one address for all peers, so its relay tells the neighbours by their hellos.
+    private int relay(NodePlace place, List<NodePlace> places, SlowLinks relays)
+            throws IOException {
+        var near = site(place).map(bySite(places)::get).orElse(List.of());
+        return relays.to(
+                place.peerPort(),
+                connection ->
+                        !near.isEmpty()
+                                && Hellos.caller(connection).filter(near::contains).isPresent());
+    }
+
     private boolean isSlow() {
         return roundTrip.isPositive() || bandwidth.isLimited();
     }
@@ -236,15 +301,19 @@ final class ClusterCommand implements Callable<Integer> {
             throws IOException {
         var peers = new HashMap<NodePlace, String>();
         for (var place : places) {
-            var port = isSlow() ? relays.to(place.peerPort()) : place.peerPort();
+            var port = isSlow() ? relay(place, places, relays) : place.peerPort();
             peers.put(place, "%s@%s:%d".formatted(place.name(), place.host(), port));
         }
         Function<NodePlace, String> peer = place -> Objects.requireNonNull(peers.get(place));
+        var all = "--nodes=" + places.stream().map(peer).collect(Collectors.joining(","));
+        IntFunction<List<String>> arguments =
+                i -> Stream.concat(Stream.of(all), siteArguments(places.get(i)).stream()).toList();
         return shards == null
-                ? LocalCluster.start(places, places.stream().map(peer).toList(), settings, stopped)
+                ? LocalCluster.start(places, arguments, settings, stopped)
                 : LocalCluster.startShards(
                         places.stream().gather(Gatherers.windowFixed(nodes)).toList(),
                         peer,
+                        this::siteArguments,
                         settings,
                         stopped);
     }
@@ -303,10 +372,15 @@ final class ClusterCommand implements Callable<Integer> {
                             .map(node -> node.place().name())
                             .collect(Collectors.joining(", ")));
         }
+        bySite(cluster.nodes().stream().map(NodeProcess::place).toList())
+                .forEach((site, names) ->
+                        out.printf("Site %s has %s.%n", site, String.join(", ", names)));
         if (isSlow()) {
             out.printf(
-                    "The links between the nodes have a round trip of %d ms%s.%n",
-                    roundTrip.toMillis(), bandwidth.isLimited() ? " and carry " + bandwidth : "");
+                    "The links between the %s have a round trip of %d ms%s.%n",
+                    sites == null ? "nodes" : "sites",
+                    roundTrip.toMillis(),
+                    bandwidth.isLimited() ? " and carry " + bandwidth : "");
         }
         var client = shards == null ? "redis-cli" : "redis-cli -c";
         out.printf(

@@ -35,32 +35,40 @@ class DistantClusterTest {
             var process =
                     Child.minidote(
                                     "cluster",
-                                    "--nodes=2",
-                                    "--round-trip=80ms",
+                                    "--nodes=3",
+                                    "--sites=2",
+                                    "--round-trip=250ms",
                                     "--bandwidth=0.5mbit",
                                     "--redis-port=" + redis,
-                                    "--peer-port=" + (redis + 2),
-                                    "--http-port=" + (redis + 4),
+                                    "--peer-port=" + (redis + 3),
+                                    "--http-port=" + (redis + 6),
                                     "--data-dir=" + folder.resolve("data"))
                             .start(said);
             try {
                 await().atMost(SOON)
                         .until(() ->
                                 !process.isAlive() || Files.readString(said).contains("Ctrl-C"));
-                assertThat(said).content().contains("a round trip of 80 ms and carry 500 kbit/s");
+                assertThat(said)
+                        .content()
+                        .contains(
+                                "Site a has n1, n2.",
+                                "sites have a round trip of 250 ms and carry 500 kbit/s");
                 write(redis);
                 await().atMost(SOON)
                         .pollInterval(Duration.ofMillis(500))
                         .untilAsserted(() -> isReported(redis));
                 try (var in =
-                        URI.create("http://127.0.0.1:%d/metrics".formatted(redis + 4))
+                        URI.create("http://127.0.0.1:%d/metrics".formatted(redis + 6))
                                 .toURL()
                                 .openStream()) {
                     assertThat(new String(in.readAllBytes(), StandardCharsets.UTF_8))
                             .containsPattern(
-                                    "minidote_link_round_trip_seconds\\{member=\"n2\"} \\d")
+                                    "minidote_link_round_trip_seconds\\{member=\"n3\"} \\d")
                             .containsPattern(
-                                    "minidote_link_catch_up_seconds\\{member=\"n2\"} [1-9]");
+                                    "minidote_link_catch_up_seconds\\{member=\"n3\"} [1-9]")
+                            .containsPattern(
+                                    "minidote_site_sent_bytes_total\\{peer_site=\"b\"} [1-9]")
+                            .contains("minidote_origin_source{origin=\"n2\",source=\"n2\"} 1");
                 }
             } finally {
                 process.destroy();
@@ -82,18 +90,34 @@ class DistantClusterTest {
 
     private static void isReported(int port) {
         var json = Said.by("status", "--json", "--at", "" + port).out();
-        var peer = new JsonMapper().readTree(json).path("members").path(1);
-        assertThat(peer.path("round_trip_seconds").asDouble(0)).as(json).isBetween(0.08, 1.0);
+        var status = new JsonMapper().readTree(json);
+        assertThat(status.at("/members/1/round_trip_seconds").asDouble(1))
+                .as(json)
+                .isLessThan(0.25);
+        assertThat(status.at("/sites/0/sent_bytes").asLong(0)).isGreaterThan(3_000_000);
+        var sent = status.at("/sites/1/sent_bytes").asLong(0);
+        assertThat(sent).isBetween(100_000L, 3_000_000L);
+        var distant =
+                new JsonMapper()
+                        .readTree(Said.by("status", "--json", "--at", "" + (port + 2)).out());
+        assertThat(distant.at("/sites/0/received_bytes").asLong(0))
+                .isBetween(sent * 2 / 3, sent * 3 / 2);
+        var peer = status.at("/members/2");
+        assertThat(peer.path("round_trip_seconds").asDouble(0)).as(json).isBetween(0.25, 1.5);
         assertThat(peer.path("catch_up_seconds").asDouble(0)).isBetween(20.0, 70.0);
         assertThat(peer.path("wire_bytes").asDouble(0))
                 .isLessThan(0.7 * peer.path("uncompressed_bytes").asDouble(0));
         assertThat(Said.by("status", "--at", "" + port).out())
                 .containsPattern(
-                        "links +n2: round trip \\d+ ms, sent .* compressed to .*, SLOW: needs \\d+");
+                        "links .*n3: round trip \\d+ ms, sent .* compressed to .*, SLOW: needs \\d+");
     }
 
     @Test
     void wrongValuesAreNamedWithValidOnes() {
+        assertThat(Said.by("cluster", "--sites=4").err())
+                .contains("--sites is 4, but must be 1 to 3 with --nodes 3");
+        assertThat(Said.by("cluster", "--sites=2", "--tls", "--round-trip=80ms").err())
+                .contains("leave out --tls or --sites");
         assertThat(Said.by("cluster", "--bandwidth", "10mb").err())
                 .contains("--bandwidth", "'10mb'", "20 Mbit/s");
         assertThat(Said.by("cluster", "--round-trip", "5s").err())

@@ -78,13 +78,16 @@ public final class LocalCluster implements AutoCloseable {
     public static LocalCluster startShards(
             List<List<NodePlace>> shards, List<String> settings, Runnable afterwards)
             throws IOException {
-        return startShards(shards, NodePlace::peer, settings, afterwards);
+        return startShards(shards, NodePlace::peer, _ -> List.of(), settings, afterwards);
     }
 
     /// The same for members that reach each other at the addresses that `peer` gives.
+    ///
+    /// @param own further arguments of `serve` for one node
     public static LocalCluster startShards(
             List<List<NodePlace>> shards,
             Function<NodePlace, String> peer,
+            Function<NodePlace, List<String>> own,
             List<String> settings,
             Runnable afterwards)
             throws IOException {
@@ -94,7 +97,11 @@ public final class LocalCluster implements AutoCloseable {
             var name = "s" + (map.size() + 1);
             var peers = String.join(",", members.stream().map(peer).toList());
             map.add(name + "@" + members.getFirst().host() + ":" + members.getFirst().redisPort());
-            members.forEach(_ -> arguments.add(List.of("--nodes", peers, "--shard-name", name)));
+            for (var member : members) {
+                var all = new ArrayList<>(List.of("--nodes", peers, "--shard-name", name));
+                all.addAll(own.apply(member));
+                arguments.add(all);
+            }
         }
         var shared = new ArrayList<>(settings);
         shared.addAll(List.of("--shard-map", String.join(",", map)));
@@ -102,7 +109,8 @@ public final class LocalCluster implements AutoCloseable {
                 shards.stream().flatMap(List::stream).toList(), arguments::get, shared, afterwards);
     }
 
-    private static LocalCluster start(
+    /// Starts a node at each place, with the `arguments` for its index, which name its peers.
+    public static LocalCluster start(
             List<NodePlace> places,
             IntFunction<List<String>> arguments,
             List<String> settings,

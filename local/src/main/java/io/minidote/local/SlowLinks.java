@@ -1,7 +1,9 @@
 package io.minidote.local;
 
+import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -14,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 
 /// Relays on loopback that delay all bytes and limit their rate, as a long line does. Each
 /// direction of each connection is a line of its own.
@@ -28,6 +31,12 @@ public final class SlowLinks implements Closeable {
 
     /// @param bytes empty at the end of the stream
     private record Piece(long dueNanos, ByteBuffer bytes) {}
+
+    /// Selects connections by their first bytes.
+    public interface Selector {
+        /// @param connection supports marks, and must keep its position
+        boolean selects(InputStream connection) throws IOException;
+    }
 
     private final Set<Closeable> open = ConcurrentHashMap.newKeySet();
     private final AtomicLong carried = new AtomicLong();
@@ -58,6 +67,11 @@ public final class SlowLinks implements Closeable {
 
     /// Opens a port that leads to another one.
     public int to(int port) throws IOException {
+        return to(port, _ -> false);
+    }
+
+    /// The same, but `exempt` connections are neither delayed, limited nor counted.
+    public int to(int port, Selector exempt) throws IOException {
         var server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
         open.add(server);
         Thread.ofVirtual()
@@ -65,7 +79,7 @@ public final class SlowLinks implements Closeable {
                     while (!server.isClosed()) {
                         try {
                             var near = server.accept();
-                            Thread.ofVirtual().start(() -> relay(near, port));
+                            Thread.ofVirtual().start(() -> relay(near, port, exempt));
                         } catch (IOException _) {
                             return; // it has been closed
                         }
@@ -74,12 +88,16 @@ public final class SlowLinks implements Closeable {
         return server.getLocalPort();
     }
 
-    private void relay(Socket near, int port) {
+    private void relay(Socket near, int port, Selector exempt) {
         open.add(near);
         try (near;
                 var far = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            Thread.ofVirtual().start(() -> pass(far, near));
-            pass(near, far);
+            var requests = new BufferedInputStream(near.getInputStream());
+            var answers = far.getInputStream();
+            BiConsumer<InputStream, Socket> line =
+                    exempt.selects(requests) ? SlowLinks::copy : this::pass;
+            Thread.ofVirtual().start(() -> line.accept(answers, near));
+            line.accept(requests, far);
         } catch (IOException _) {
             // The node does not listen yet; its peer connects again.
         } finally {
@@ -87,7 +105,16 @@ public final class SlowLinks implements Closeable {
         }
     }
 
-    private void pass(Socket from, Socket to) {
+    private static void copy(InputStream from, Socket to) {
+        try (to) {
+            to.setTcpNoDelay(true);
+            from.transferTo(to.getOutputStream());
+        } catch (IOException _) {
+            // One side has closed the connection.
+        }
+    }
+
+    private void pass(InputStream from, Socket to) {
         var line = new ArrayBlockingQueue<Piece>(MOST_PIECES);
         var reader = Thread.ofVirtual().start(() -> read(from, line));
         try (to) {
@@ -101,7 +128,7 @@ public final class SlowLinks implements Closeable {
         }
     }
 
-    private void read(Socket from, BlockingQueue<Piece> line) {
+    private void read(InputStream from, BlockingQueue<Piece> line) {
         var buffer = new byte[PIECE];
         var freeAt = System.nanoTime();
         try {
@@ -122,11 +149,11 @@ public final class SlowLinks implements Closeable {
         }
     }
 
-    private int read(Socket from, byte[] buffer) {
+    private int read(InputStream from, byte[] buffer) {
         var rate = bytesPerSecond;
         var most = rate > 0 ? Math.clamp(rate / (SECOND / BURST_NANOS), 512, PIECE) : PIECE;
         try {
-            return Math.max(0, from.getInputStream().read(buffer, 0, most));
+            return Math.max(0, from.read(buffer, 0, most));
         } catch (IOException _) {
             return 0;
         }
