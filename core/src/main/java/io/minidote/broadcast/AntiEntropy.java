@@ -19,8 +19,8 @@ import java.util.function.Supplier;
 /// Anti-entropy: sends each peer what it lacks, and requests what this replica lacks.
 ///
 /// *Push*: this replica streams to each connected peer the origins that the peer wants, from the
-/// last transaction that it has reported. Unless the peer has [Routes], that is only this replica.
-/// Recent transactions come from memory, older ones from the log. A window limits the
+/// last transaction that it has reported. Unless the peer has [SiteRoutes], that is only this
+/// replica. Recent transactions come from memory, older ones from the log. A window limits the
 /// unacknowledged bytes. Catching up and steady state are the same code. *Pull*: transactions of an
 /// origin that does not send them itself are requested from one peer that has them, so updates also
 /// travel through third replicas; see [Puller].
@@ -75,7 +75,7 @@ public final class AntiEntropy {
     private final Puller puller;
     private final Map<ReplicaId, PeerExchange> peers = new TreeMap<>();
 
-    private final Routes routes;
+    private final SiteRoutes routes;
     private final Tails tails = new Tails();
     private boolean savesMemory;
 
@@ -103,11 +103,11 @@ public final class AntiEntropy {
         this.sentBounds = sentBounds;
         this.transit = transit;
         this.out = out;
-        routes = new Routes(self, limits, peers, transit, waits);
+        routes = new SiteRoutes(self, limits, peers, transit, waits);
         puller = new Puller(self, peers, routes, transit, waits, out);
     }
 
-    public Routes routes() {
+    public SiteRoutes routes() {
         return routes;
     }
 
@@ -283,7 +283,7 @@ public final class AntiEntropy {
     }
 
     /// Continues after the last event that the peer has acknowledged.
-    private void rewind(Feed feed) {
+    private void rewind(PeerFeed feed) {
         feed.continueAfter(feed.acknowledged, persisted, now);
     }
 
@@ -356,7 +356,7 @@ public final class AntiEntropy {
         peer.feeds.keySet().retainAll(origins);
         for (var origin : origins) {
             if (!peer.feeds.containsKey(origin)) {
-                var feed = new Feed(peer, origin, limits.windowBytes());
+                var feed = new PeerFeed(peer, origin, limits.windowBytes());
                 feed.acknowledge(peer.has(origin));
                 rewind(feed);
                 peer.feeds.put(origin, feed);
@@ -364,7 +364,7 @@ public final class AntiEntropy {
         }
     }
 
-    private void acknowledge(Feed feed, boolean isFirst) {
+    private void acknowledge(PeerFeed feed, boolean isFirst) {
         var before = feed.acknowledged;
         feed.acknowledge(feed.peer.has(feed.origin));
         if (isFirst || feed.acknowledged > feed.sent) {
@@ -404,7 +404,7 @@ public final class AntiEntropy {
 
     /// A peer lacks the events of a feed from `first` on. The push brings them in any case, so they
     /// get no answer of their own.
-    private void pushFrom(Feed feed, long first) {
+    private void pushFrom(PeerFeed feed, long first) {
         if (first > feed.sent + 1 && first <= available(feed.origin)) {
             feed.continueAfter(first - 1, persisted, now);
         } else if (first <= feed.sent && isLost(feed, first)) {
@@ -415,7 +415,7 @@ public final class AntiEntropy {
         pump(feed);
     }
 
-    private boolean isLost(Feed feed, long event) {
+    private boolean isLost(PeerFeed feed, long event) {
         return feed.inFlight.stream()
                 .filter(sent -> sent.last() >= event)
                 .findFirst()
@@ -502,7 +502,7 @@ public final class AntiEntropy {
                         .allMatch(this::isCaughtUp);
     }
 
-    private boolean isCaughtUp(Feed feed) {
+    private boolean isCaughtUp(PeerFeed feed) {
         var peer = feed.peer;
         return feed.inFlight.isEmpty()
                 && !feed.fetching
@@ -531,7 +531,7 @@ public final class AntiEntropy {
         puller.tick(now, taken, pulls);
     }
 
-    private void pump(Feed feed) {
+    private void pump(PeerFeed feed) {
         var peer = feed.peer;
         if (!peer.connected
                 || peer.clock.isEmpty()
@@ -568,11 +568,11 @@ public final class AntiEntropy {
         sendAll(feed, batch, brief);
     }
 
-    private boolean hasMore(Feed feed) {
+    private boolean hasMore(PeerFeed feed) {
         return feed.sent < available(feed.origin) || tails.get(feed.origin, feed.sent + 1) != null;
     }
 
-    private void sendAll(Feed feed, Collection<Frame> frames, boolean brief) {
+    private void sendAll(PeerFeed feed, Collection<Frame> frames, boolean brief) {
         var origin = feed.origin;
         for (var portion : portions(frames)) {
             sentBounds.gave(feed.peer.id, origin, portion.getLast().last());

@@ -38,7 +38,7 @@ final class PeerExchange {
     Routing routing = Routing.NONE;
 
     /// By origin.
-    final Map<ReplicaId, Feed> feeds = new TreeMap<>();
+    final Map<ReplicaId, PeerFeed> feeds = new TreeMap<>();
 
     /// The origins whose transactions it has pulled, and the log is reading.
     final Set<ReplicaId> pulls = new HashSet<>(); // never iterated

@@ -42,7 +42,7 @@ final class Puller {
 
     private final ReplicaId self;
     private final Map<ReplicaId, PeerExchange> peers;
-    private final Routes routes;
+    private final SiteRoutes routes;
     private final Transit transit;
     private final Predicate<ReplicaId> waits;
     private final AntiEntropy.Out out;
@@ -65,7 +65,7 @@ final class Puller {
     Puller(
             ReplicaId self,
             Map<ReplicaId, PeerExchange> peers,
-            Routes routes,
+            SiteRoutes routes,
             Transit transit,
             Predicate<ReplicaId> waits,
             AntiEntropy.Out out) {
@@ -247,13 +247,13 @@ final class Puller {
         }
         if (routes.isForwarded(origin)) { // the routes replace a lagging source first
             return isWithin(
-                    lack, peer.id, routes.isDelayed(origin, peer.id) ? Routes.MOST_WAITS : 2);
+                    lack, peer.id, routes.isDelayed(origin, peer.id) ? SiteRoutes.MOST_WAITS : 2);
         }
         return isRecent(peer.id, lack.since)
                 || transit.isArriving(peer.id.name())
                         && (!peer.hasRoutes
                                 || transit.isArrivingInPieces(peer.id.name())
-                                || isWithin(lack, peer.id, Routes.MOST_WAITS));
+                                || isWithin(lack, peer.id, SiteRoutes.MOST_WAITS));
     }
 
     private boolean isWithin(Lack lack, ReplicaId peer, int waits) {
@@ -267,7 +267,7 @@ final class Puller {
         return !isRecent(leader.id, leader.connectedAt)
                 && (isRecent(leader.id, lack.since)
                         || transit.isArrivingInPieces(name)
-                                && isWithin(lack, leader.id, Routes.MOST_WAITS));
+                                && isWithin(lack, leader.id, SiteRoutes.MOST_WAITS));
     }
 
     private boolean isPushed(ReplicaId origin) {

@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// The part of a replica's [Routes] that one peer has to know.
+/// The part of a replica's [SiteRoutes] that one peer has to know.
 ///
 /// @param wanted the origins whose transactions that peer is to send
 /// @param entered for a neighbour: the origins whose entry the replica is

@@ -6,8 +6,8 @@ import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.ReportChannel;
 import io.minidote.broadcast.ReportState;
-import io.minidote.broadcast.Routes;
-import io.minidote.broadcast.Topology;
+import io.minidote.broadcast.SiteRoutes;
+import io.minidote.broadcast.SiteTopology;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The reports between members with sites. Each of them gets one with every greeting. A change goes
-/// at once only to the neighbours, the [partners][Topology#partners], the sources of the new
+/// at once only to the neighbours, the [partners][SiteTopology#partners], the sources of the new
 /// transactions, and members that are stopping.
 final class SiteReports {
     /// With each further group of this many members, reports wait one interval longer.
@@ -54,7 +54,7 @@ final class SiteReports {
         this.accusations = accusations;
     }
 
-    private Routes routes() {
+    private SiteRoutes routes() {
         return context.antiEntropy().routes();
     }
 
@@ -83,7 +83,7 @@ final class SiteReports {
         members.clear();
         peers.keySet().forEach(peer -> members.put(peer.name(), peer));
         channels.values().removeIf(channel -> membership.isForgotten(channel.peer));
-        routes().use(new Topology(context.self, own, peers));
+        routes().use(new SiteTopology(context.self, own, peers));
         if (isFirst && peers.containsValue(own)) {
             peers.values().removeIf(own::equals);
             context.sentBounds().mayHaveForwarded(peers.keySet());

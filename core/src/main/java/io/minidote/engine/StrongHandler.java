@@ -2,7 +2,7 @@ package io.minidote.engine;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
-import io.minidote.broadcast.Routes;
+import io.minidote.broadcast.SiteRoutes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -124,7 +124,7 @@ final class StrongHandler implements Writer.StrongPath {
                                         .led(
                                                 status.leader()
                                                         .map(leader ->
-                                                                new Routes.Group(
+                                                                new SiteRoutes.Group(
                                                                         status.group(),
                                                                         leader,
                                                                         status::votes))

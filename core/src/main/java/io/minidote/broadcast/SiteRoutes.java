@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One member of a site, the _entry_, gets the transactions of a distant origin from that origin.
 /// It announces that, and is the source of its neighbours. Without an entry, the members step in
-/// one after the other by their [Topology#ranking]. Of two entries, the later one yields. The first
-/// takes over only when it has caught up, so a backlog crosses once.
+/// one after the other by their [SiteTopology#ranking]. Of two entries, the later one yields. The
+/// first takes over only when it has caught up, so a backlog crosses once.
 ///
 /// A route decides cost, never correctness: the [Puller] fetches the transactions that no source
 /// sends.
-public final class Routes {
+public final class SiteRoutes {
     /// A peer without a report for this number of greetings is not reachable.
     private static final int SILENT_AFTER = 3;
 
@@ -57,12 +57,12 @@ public final class Routes {
     private final Duration moment;
 
     /// By origin. An origin without a route is its own source.
-    private final Map<ReplicaId, Route> routes = new TreeMap<>();
+    private final Map<ReplicaId, OriginRoute> routes = new TreeMap<>();
 
     /// The results of [#routingFor] since the latest change.
     private final Map<ReplicaId, Routing> routings = new HashMap<>(); // never iterated
 
-    private Topology topology;
+    private SiteTopology topology;
     private @Nullable Group group;
     private boolean forwards = true;
     private boolean hasNews;
@@ -74,7 +74,7 @@ public final class Routes {
     /// The time since which any peer has been reachable.
     private @Nullable Instant inContact;
 
-    Routes(
+    SiteRoutes(
             ReplicaId self,
             ExchangeLimits limits,
             Map<ReplicaId, PeerExchange> peers,
@@ -86,12 +86,12 @@ public final class Routes {
         this.transit = transit;
         this.waits = waits;
         moment = Durations.times(limits.reportEvery(), 2);
-        topology = new Topology(self, "", new TreeMap<>());
+        topology = new SiteTopology(self, "", new TreeMap<>());
     }
 
     // --- inputs
 
-    public void use(Topology next) {
+    public void use(SiteTopology next) {
         topology = next;
         var origins = new TreeSet<>(topology.peers());
         origins.removeIf(peer -> topology.neighbours().isEmpty() || topology.isNeighbour(peer));
@@ -102,7 +102,7 @@ public final class Routes {
         }
         routes.keySet().retainAll(origins);
         for (var origin : origins) {
-            routes.computeIfAbsent(origin, _ -> new Route(origin, limits)).ranking =
+            routes.computeIfAbsent(origin, _ -> new OriginRoute(origin, limits)).ranking =
                     topology.ranking(origin);
         }
         changed();
@@ -179,7 +179,7 @@ public final class Routes {
         }
     }
 
-    private void avoidIfLagging(Route route, boolean isAwaited) {
+    private void avoidIfLagging(OriginRoute route, boolean isAwaited) {
         var source = route.source;
         if (source == null || route.isEntry || !forwards || waits.test(route.origin)) {
             route.excuse();
@@ -200,7 +200,10 @@ public final class Routes {
     /// @param has the events of the origin that are here
     /// @param isCurrent whether a change of the source would repeat only a few transactions
     private @Nullable ReplicaId choose(
-            Route route, Map<ReplicaId, PeerExchange> forwarding, long has, boolean isCurrent) {
+            OriginRoute route,
+            Map<ReplicaId, PeerExchange> forwarding,
+            long has,
+            boolean isCurrent) {
         var origin = route.origin;
         var sender = sender(origin);
         var vacant = Objects.requireNonNullElse(route.vacant, now);
@@ -253,7 +256,7 @@ public final class Routes {
                 && topology.neighbours().stream().noneMatch(this::reaches);
     }
 
-    private void assign(Route route, @Nullable ReplicaId source, long has) {
+    private void assign(OriginRoute route, @Nullable ReplicaId source, long has) {
         var sender = sender(route.origin);
         var isEntry = sender.equals(source);
         var isDelayed =
@@ -295,7 +298,7 @@ public final class Routes {
 
     // --- results
 
-    public Topology topology() {
+    public SiteTopology topology() {
         return topology;
     }
 
@@ -326,9 +329,16 @@ public final class Routes {
                 .forEach(origin ->
                         Optional.ofNullable(source(origin))
                                 .map(peers::get)
-                                .filter(peer -> peer.connected)
+                                .filter(peer ->
+                                        peer.connected
+                                                && (!isForwarded(origin)
+                                                        || isHeardByAny(sender(origin))))
                                 .ifPresent(peer -> sources.put(origin, peer.id)));
         return sources;
+    }
+
+    private boolean isHeardByAny(ReplicaId member) {
+        return peers.values().stream().anyMatch(it -> it.hears.contains(member) && reaches(it.id));
     }
 
     /// Whether the transactions of an origin come through a neighbour.
@@ -391,7 +401,7 @@ public final class Routes {
                 });
     }
 
-    private SortedSet<ReplicaId> origins(Predicate<Route> filter) {
+    private SortedSet<ReplicaId> origins(Predicate<OriginRoute> filter) {
         return routes.values().stream()
                 .filter(filter)
                 .map(route -> route.origin)

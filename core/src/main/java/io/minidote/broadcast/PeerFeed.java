@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /// The stream of one origin's transactions to one peer.
-final class Feed {
+final class PeerFeed {
     /// A pushed transaction that ends with the event `last`.
     ///
     /// @param mark see [Transit#mark]
@@ -36,7 +36,7 @@ final class Feed {
     /// The time until which the peer may request the state, in place of pruned transactions.
     Instant prunedUntil = Instant.MIN;
 
-    Feed(PeerExchange peer, ReplicaId origin, long window) {
+    PeerFeed(PeerExchange peer, ReplicaId origin, long window) {
         this.peer = peer;
         this.origin = origin;
         this.window = window;

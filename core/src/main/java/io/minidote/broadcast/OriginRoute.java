@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// The source of one origin at this replica, and the progress of that source.
-final class Route {
+final class OriginRoute {
     /// A lagging source is avoided for this number of greetings. The time doubles if it lags again.
     private static final int FIRST_AVOIDANCE = 4;
 
@@ -20,7 +20,7 @@ final class Route {
 
     final ReplicaId origin;
 
-    /// See [Topology#ranking].
+    /// See [SiteTopology#ranking].
     List<ReplicaId> ranking = List.of();
 
     /// Null while there is none.
@@ -54,7 +54,7 @@ final class Route {
     private final ExchangeLimits limits;
     private final Map<ReplicaId, Avoidance> avoided = new TreeMap<>();
 
-    Route(ReplicaId origin, ExchangeLimits limits) {
+    OriginRoute(ReplicaId origin, ExchangeLimits limits) {
         this.origin = origin;
         this.limits = limits;
     }

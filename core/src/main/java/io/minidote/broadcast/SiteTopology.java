@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /// The members that use routes, by site. The other members of this replica's site are its
 /// _neighbours_; those of other sites are _distant_.
-public final class Topology {
+public final class SiteTopology {
     /// The pairs of members that report each change between two sites. With one pair, the failure
     /// of its own member would go unnoticed for a second.
     private static final int PAIRS = 2;
@@ -27,7 +27,7 @@ public final class Topology {
     private final Map<String, List<ReplicaId>> distant = new TreeMap<>();
 
     /// @param peers the sites of other members; empty if this replica uses no routes
-    public Topology(ReplicaId self, String site, SortedMap<ReplicaId, String> peers) {
+    public SiteTopology(ReplicaId self, String site, SortedMap<ReplicaId, String> peers) {
         this.self = self;
         this.site = site;
         this.peers = new TreeMap<>(peers);
