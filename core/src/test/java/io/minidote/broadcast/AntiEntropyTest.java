@@ -333,7 +333,7 @@ class AntiEntropyTest {
     void transactionsOfTheGroupArePulledOnlyIfItsLeaderDoesNotSendThem() {
         tick(0, clock(0, 0));
         antiEntropy.heard(PEER);
-        antiEntropy.routes().led(new Routes.Group(OTHER, PEER, PEER::equals));
+        antiEntropy.routes().led(new SiteRoutes.Group(OTHER, PEER, PEER::equals));
         tick(5_000, clock(0, 0));
         acknowledge(PEER, clock(0, 9));
         tick(5_010, clock(0, 4));
