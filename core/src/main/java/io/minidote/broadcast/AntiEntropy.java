@@ -303,7 +303,7 @@ public final class AntiEntropy {
     /// @param isAwaited whether a client waits for transactions of peers
     public void reviewRoutes(Supplier<VectorClock> taken, boolean isAwaited) {
         if (routes.isDue()) {
-            routes.review(taken.get(), puller.known(), isAwaited);
+            routes.review(taken.get(), logged, puller.known(), isAwaited);
             tails.origins().forEach(this::dropAcknowledged);
         }
     }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One member of a site, the _entry_, gets the transactions of a distant origin from that origin.
 /// It announces that, and is the source of its neighbours. Without an entry, the members step in
-/// one after the other by their [SiteTopology#ranking]. Of two entries, the later one yields. The
-/// first takes over only when it has caught up, so a backlog crosses once.
+/// one after the other by their [SiteTopology#ranking]. Of two entries, the later one yields,
+/// unless it is ahead. The first takes over only when it has caught up, so a backlog crosses once.
 ///
 /// A route decides cost, never correctness: the [Puller] fetches the transactions that no source
 /// sends.
@@ -73,6 +73,13 @@ public final class SiteRoutes {
 
     /// The time since which any peer has been reachable.
     private @Nullable Instant inContact;
+
+    /// The events that have been on disk here for at least a greeting. A neighbour without them is
+    /// stuck or has a backlog.
+    private VectorClock settled = VectorClock.EMPTY;
+
+    private VectorClock settling = VectorClock.EMPTY;
+    private Instant settlingSince = Instant.MIN;
 
     SiteRoutes(
             ReplicaId self,
@@ -150,13 +157,19 @@ public final class SiteRoutes {
         return !routes.isEmpty() && !now.isBefore(nextReview);
     }
 
+    /// @param logged the events on disk here
     /// @param known the events that the peers have together
     /// @param isAwaited whether a client waits for transactions of peers
-    void review(VectorClock taken, VectorClock known, boolean isAwaited) {
+    void review(VectorClock taken, VectorClock logged, VectorClock known, boolean isAwaited) {
         // A pause of this replica is no fault of its sources.
         var passed = Collections.min(List.of(Duration.between(reviewed, now), moment));
         reviewed = now;
         nextReview = now.plus(limits.reportEvery());
+        if (isOver(settlingSince, limits.helloEvery())) {
+            settled = settling;
+            settling = logged;
+            settlingSince = now;
+        }
         if (topology.peers().stream().noneMatch(this::reaches)) {
             inContact = null;
         } else if (inContact == null) {
@@ -175,7 +188,7 @@ public final class SiteRoutes {
                     route.follow(has, known.get(route.origin), passed)
                             && isOver(route.chosen, limits.retryAfter());
             avoidIfLagging(route, isAwaited && known.get(route.origin) - has <= FEW_EVENTS);
-            assign(route, choose(route, forwarding, has, isCurrent), has);
+            assign(route, choose(route, forwarding, has, logged.get(route.origin), isCurrent), has);
         }
     }
 
@@ -186,9 +199,9 @@ public final class SiteRoutes {
             return;
         }
         var patience = transit.patience(source.name());
-        if (isDelayed(route.origin, source)) {
+        if (isDelayed(route.origin, source) && keepsUp(source)) {
             patience = Durations.times(patience, MOST_WAITS);
-        } else if (isAwaited && isOver(route.chosen, patience)) {
+        } else if ((isAwaited || trails(source, route.origin)) && isOver(route.chosen, patience)) {
             patience = Durations.times(moment, 2);
         }
         if (route.isStarvedFor(patience)) {
@@ -196,13 +209,24 @@ public final class SiteRoutes {
         }
     }
 
+    private boolean keepsUp(ReplicaId neighbour) {
+        return settled.replicas().stream().noneMatch(origin -> trails(neighbour, origin));
+    }
+
+    private boolean trails(ReplicaId neighbour, ReplicaId origin) {
+        var peer = peers.get(neighbour);
+        return peer == null || peer.has(origin) < settled.get(origin);
+    }
+
     /// @param forwarding the neighbours that can be sources
     /// @param has the events of the origin that are here
+    /// @param logged those of them that are on disk
     /// @param isCurrent whether a change of the source would repeat only a few transactions
     private @Nullable ReplicaId choose(
             OriginRoute route,
             Map<ReplicaId, PeerExchange> forwarding,
             long has,
+            long logged,
             boolean isCurrent) {
         var origin = route.origin;
         var sender = sender(origin);
@@ -227,9 +251,16 @@ public final class SiteRoutes {
         var canEnter = reaches(sender);
         for (var i = 0; i < candidates.size(); i++) {
             var entry = candidates.get(i);
-            if (entry.routing.entered().contains(origin)) {
+            var isPassedOver =
+                    canEnter && !entry.id.equals(route.source) && trails(entry.id, origin);
+            if (entry.routing.entered().contains(origin) && !isPassedOver) {
                 var precedes = canEnter && rank <= i && !votes(origin, entry.id);
-                return precedes && (route.isEntry || isCurrent && rank == 0) ? sender : entry.id;
+                // The former entry needs a moment to yield to a new one.
+                var enters =
+                        route.isEntry
+                                ? has >= entry.has(origin) || !isOver(route.chosen, moment)
+                                : logged >= entry.has(origin) && isCurrent && rank == 0;
+                return precedes && enters ? sender : entry.id;
             }
         }
         if (canEnter && route.isEntry) {

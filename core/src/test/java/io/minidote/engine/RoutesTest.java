@@ -6,6 +6,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.ReportState;
+import io.minidote.clock.Dot;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
@@ -13,6 +14,7 @@ import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.CopyRule;
 import io.minidote.replica.FailoverSettings;
+import io.minidote.replica.Faults;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import java.time.Duration;
@@ -96,13 +98,16 @@ class RoutesTest {
     private int crossedTo(String site) {
         return carried.stream()
                 .filter(it -> it.to().startsWith(site) && !it.from().startsWith(site))
-                .mapToInt(it ->
-                        switch (it.content()) {
-                            case PeerMessage.Updates updates -> updates.frames().size();
-                            case PeerMessage.Brief brief -> brief.frames().size();
-                            default -> 0;
-                        })
+                .mapToInt(RoutesTest::frames)
                 .sum();
+    }
+
+    private static int frames(Cluster.Message message) {
+        return switch (message.content()) {
+            case PeerMessage.Updates updates -> updates.frames().size();
+            case PeerMessage.Brief brief -> brief.frames().size();
+            default -> 0;
+        };
     }
 
     private List<String> site(String site) {
@@ -194,6 +199,69 @@ class RoutesTest {
         assertHits(300, List.of(away));
         assertThat(crossedTo("b")).isZero();
         assertThat(entry()).isEqualTo(entry);
+    }
+
+    @Test
+    void aReturningEntryThatHearsAllPeersInOneStepGetsItsBacklogFromItsSite() {
+        start("a1", "b1", "b2");
+        var away = entry();
+        var others = List.of("a1", behind(away).getFirst());
+        others.forEach(other -> disconnect(away, other));
+        write("a1", 300);
+        pass(6_000);
+        carried.clear();
+        var batch = new ArrayList<Input>();
+        isLost = it -> it.to().equals(away) && batch.add(new Input.Received(it.envelope()));
+        others.forEach(other -> connect(away, other));
+        isLost = _ -> false;
+        at(away).step(batch.toArray(Input[]::new));
+        pass(3_000);
+        assertHits(300, List.of(away));
+        assertThat(crossedTo("b")).isZero();
+    }
+
+    @Test
+    void anEntryWithABacklogYieldsToACurrentOne() {
+        start("a1", "b1", "b2");
+        var away = entry();
+        var neighbour = behind(away).getFirst();
+        disconnect(away, neighbour);
+        isLost = it -> it.from().equals("a1") && it.to().equals(away) && frames(it) > 0;
+        write("a1", 300);
+        pass(6_000);
+        connect(away, neighbour);
+        pass(100);
+        assertThat(entry()).isEqualTo(neighbour);
+        assertHits(300, List.of(away));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aStuckEntryDelaysItsSiteOnlyOnce(boolean holdsAnotherOrigin) {
+        startSix();
+        var entry = entry();
+        cluster.fate = List::of;
+        var large =
+                new Change<>(
+                        new Key<>(Bytes.of("0"), Bytes.of("large"), StringValue.TYPE),
+                        new StringValue.Operation.Assign(Bytes.of("x".repeat(1 << 20))));
+        if (holdsAnotherOrigin) {
+            var next = new Dot(at("c1").id, at("c1").view.clock().get(at("c1").id) + 1);
+            at(entry).step(new Input.Hold(new Faults.Held(next, "it throws")));
+        } else {
+            at(entry).holdDisk = true;
+        }
+        write("c1", 1);
+        for (var sent = 0; sent < cluster.limits.windowBytes(); sent += 1 << 20) {
+            at("a1").update(large);
+        }
+        write("a1", 1);
+        pass(3_500);
+        for (var hits = 3; hits < 20; hits++) {
+            write("a1", 1);
+            pass(300);
+            assertHits(hits, behind(entry));
+        }
     }
 
     @ParameterizedTest
