@@ -32,6 +32,9 @@ final class OriginRoute {
     /// See [Routing#delayed].
     boolean isDelayed;
 
+    /// Whether earlier arrivals are still not on disk here, and may fill the window of the source.
+    boolean isStalled;
+
     /// The latest change of the source.
     Instant chosen = Instant.MIN;
 

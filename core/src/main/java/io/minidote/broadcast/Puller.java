@@ -242,7 +242,7 @@ final class Puller {
         if (!feeds(peer.id, origin)) {
             return comesFromLeader(peer, lack);
         }
-        if (waits.test(origin)) {
+        if (routes.waitsHere(origin)) {
             lack.since = now;
         }
         if (routes.isForwarded(origin)) { // the routes replace a lagging source first

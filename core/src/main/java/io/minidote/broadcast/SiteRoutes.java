@@ -187,6 +187,7 @@ public final class SiteRoutes {
             var isCurrent =
                     route.follow(has, known.get(route.origin), passed)
                             && isOver(route.chosen, limits.retryAfter());
+            route.isStalled = logged.get(route.origin) < has && isOver(route.arrived, moment);
             avoidIfLagging(route, isAwaited && known.get(route.origin) - has <= FEW_EVENTS);
             assign(route, choose(route, forwarding, has, logged.get(route.origin), isCurrent), has);
         }
@@ -194,7 +195,7 @@ public final class SiteRoutes {
 
     private void avoidIfLagging(OriginRoute route, boolean isAwaited) {
         var source = route.source;
-        if (source == null || route.isEntry || !forwards || waits.test(route.origin)) {
+        if (source == null || route.isEntry || !forwards || waitsHere(route.origin)) {
             route.excuse();
             return;
         }
@@ -385,6 +386,12 @@ public final class SiteRoutes {
         return route != null
                 && isOver(route.arrived, moment)
                 && (route.source == null || !isDelayed(origin, route.source));
+    }
+
+    /// Whether transactions of an origin wait here for others, or for the disk.
+    boolean waitsHere(ReplicaId origin) {
+        var route = routes.get(origin);
+        return route != null && route.isStalled || waits.test(origin);
     }
 
     boolean isDelayed(ReplicaId origin, ReplicaId source) {

@@ -87,6 +87,17 @@ class RoutesTest {
         cluster.deliverAll();
     }
 
+    /// Writes `limit.window` bytes at a1, in 16 updates.
+    private void fillWindow() {
+        var large =
+                new Change<>(
+                        new Key<>(Bytes.of("0"), Bytes.of("large"), StringValue.TYPE),
+                        new StringValue.Operation.Assign(Bytes.of("x".repeat(1 << 20))));
+        for (var sent = 0; sent < cluster.limits.windowBytes(); sent += 1 << 20) {
+            at("a1").update(large);
+        }
+    }
+
     private void assertHits(long hits, Collection<String> names) {
         names.forEach(name ->
                 assertThat(at(name).view.read(HITS).value().integer().orElse(0))
@@ -241,10 +252,6 @@ class RoutesTest {
         startSix();
         var entry = entry();
         cluster.fate = List::of;
-        var large =
-                new Change<>(
-                        new Key<>(Bytes.of("0"), Bytes.of("large"), StringValue.TYPE),
-                        new StringValue.Operation.Assign(Bytes.of("x".repeat(1 << 20))));
         if (holdsAnotherOrigin) {
             var next = new Dot(at("c1").id, at("c1").view.clock().get(at("c1").id) + 1);
             at(entry).step(new Input.Hold(new Faults.Held(next, "it throws")));
@@ -252,9 +259,7 @@ class RoutesTest {
             at(entry).holdDisk = true;
         }
         write("c1", 1);
-        for (var sent = 0; sent < cluster.limits.windowBytes(); sent += 1 << 20) {
-            at("a1").update(large);
-        }
+        fillWindow();
         write("a1", 1);
         pass(3_500);
         for (var hits = 3; hits < 20; hits++) {
@@ -322,6 +327,20 @@ class RoutesTest {
         write("a1", 3);
         pass(1_300);
         assertHits(3, behind(entry));
+    }
+
+    @Test
+    void aNodeWithAStalledDiskKeepsItsSource() {
+        start("a1", "b1", "b2");
+        var stalled = at(behind(entry()).getFirst());
+        stalled.holdDisk = true;
+        fillWindow();
+        write("a1", 1);
+        pass(5_000);
+        stalled.holdDisk = false;
+        pass(200);
+        assertHits(1, site("b"));
+        assertThat(crossedTo("b")).isEqualTo(17);
     }
 
     @Test
