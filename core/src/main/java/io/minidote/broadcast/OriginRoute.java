@@ -44,6 +44,9 @@ final class OriginRoute {
     /// The latest arrival of a new transaction.
     Instant arrived = Instant.MIN;
 
+    /// The last event that was here at the latest comparison.
+    long taken;
+
     /// The last event that peers had reported when the present wait began.
     private long target;
 
@@ -82,6 +85,7 @@ final class OriginRoute {
     ///
     /// @return whether a short wait has just ended, so that few transactions are on their way
     boolean follow(long taken, long known, Duration passed) {
+        this.taken = taken;
         if (taken < target && target <= known) {
             waited = waited.plus(passed);
             starved = starved.plus(passed);

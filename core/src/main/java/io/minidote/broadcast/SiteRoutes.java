@@ -65,6 +65,7 @@ public final class SiteRoutes {
     private SiteTopology topology;
     private @Nullable Group group;
     private boolean forwards = true;
+    private boolean isAccepting = true;
     private boolean hasNews;
 
     private Instant now = Instant.EPOCH;
@@ -123,7 +124,12 @@ public final class SiteRoutes {
     }
 
     /// See [Routing#forwards].
-    public void forward(boolean isOn) {
+    ///
+    /// @param isAccepting false while this replica drops transactions, so that a lag is its own
+    ///   fault
+    public void forward(boolean isAccepting, boolean isStopping) {
+        this.isAccepting = isAccepting;
+        var isOn = isAccepting && !isStopping;
         if (forwards != isOn) {
             forwards = isOn;
             changed();
@@ -195,7 +201,7 @@ public final class SiteRoutes {
 
     private void avoidIfLagging(OriginRoute route, boolean isAwaited) {
         var source = route.source;
-        if (source == null || route.isEntry || !forwards || waitsHere(route.origin)) {
+        if (source == null || route.isEntry || !isAccepting || waitsHere(route.origin)) {
             route.excuse();
             return;
         }
@@ -394,9 +400,14 @@ public final class SiteRoutes {
         return route != null && route.isStalled || waits.test(origin);
     }
 
+    /// A delay at the source does not excuse the transactions that it already has.
     boolean isDelayed(ReplicaId origin, ReplicaId source) {
+        var route = routes.get(origin);
         var peer = peers.get(source);
-        return peer != null && peer.routing.delayed().contains(origin)
+        return peer != null
+                        && route != null
+                        && peer.has(origin) <= route.taken
+                        && peer.routing.delayed().contains(origin)
                 || transit.isArrivingInPieces(source.name());
     }
 

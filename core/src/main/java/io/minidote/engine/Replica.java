@@ -711,9 +711,7 @@ public final class Replica {
 
     private void route() {
         peerReports.sites.followMembers();
-        context.antiEntropy()
-                .routes()
-                .forward(!failover.isStopping() && remoteApplier.isAccepting());
+        context.antiEntropy().routes().forward(remoteApplier.isAccepting(), failover.isStopping());
         context.antiEntropy()
                 .reviewRoutes(
                         context.broadcast::taken,

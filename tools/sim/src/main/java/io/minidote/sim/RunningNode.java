@@ -143,6 +143,7 @@ final class RunningNode {
         transfers = new StateFiles(snapshots, self, CHUNK_BYTES, lanes);
         revisits = new Revisits(run, self, folder, log, snapshots);
         comparisons = new ComparisonTraffic(run.agenda, new Chance(settings.freshCluster()));
+        run.tell(new Event.MemoryLimited(self, settings.memory()));
         if (settings.release() != Release.ANNOUNCED) {
             run.tally.add(Count.EARLIER_RELEASE_STARTED);
         }

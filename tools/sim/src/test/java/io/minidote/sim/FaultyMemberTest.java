@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each kind of faulty member is noticed, and the checkers notice replicas without a defence.
 @Tag("slow")
@@ -61,6 +62,18 @@ class FaultyMemberTest {
             var result = Simulation.run(with(fault).apply(seed));
             assertThat(result.failure()).as(result.report()).isEmpty();
         }
+    }
+
+    /// In the first seed the entry reports a delay, because it waits for updates that depend on the
+    /// withheld ones. In the second its neighbour is stopping.
+    @ParameterizedTest
+    @ValueSource(longs = {100_400_003, 100_400_023})
+    void aWithholdingEntryIsReplaced(long seed) {
+        var result =
+                Simulation.run(
+                        new SimulationOptions(
+                                seed, 3, 5_000, Optional.of(MemberFault.WITHHELD_UPDATES)));
+        assertThat(result.failure()).as(result.report()).isEmpty();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
 import io.minidote.replica.WatchEvent;
+import io.minidote.state.MemoryLimit;
 import io.minidote.state.PointInTime;
 import io.minidote.state.View;
 import io.minidote.storage.TimeTravel;
@@ -105,6 +106,9 @@ public sealed interface Event {
     /// The last update of a batch is refused, perhaps in a later turn than the first. The answer
     /// follows.
     record EndRefused(Request request) implements Event {}
+
+    /// A replica starts with this limit.
+    record MemoryLimited(ReplicaId at, MemoryLimit limit) implements Event {}
 
     /// A message leaves for another site, in a run without faults.
     record Crossed(String site, Envelope envelope) implements Event {}

@@ -77,7 +77,7 @@ final class TransfersResume extends Checker {
     public void on(Event event) {
         switch (event) {
             case Event.Started started -> receivers.remove(started.at());
-            case Event.Measured measured -> memory.put(measured.at(), measured.settings().memory());
+            case Event.MemoryLimited(var at, var limit) -> memory.put(at, limit);
             case Event.Appended(_, var tagged)
                     when tagged.payload() instanceof Transaction.Forgotten(var member) ->
                     forgotten.add(member);
