@@ -208,7 +208,9 @@ public final class SiteRoutes {
         var patience = transit.patience(source.name());
         if (isDelayed(route.origin, source) && keepsUp(source)) {
             patience = Durations.times(patience, MOST_WAITS);
-        } else if ((isAwaited || trails(source, route.origin)) && isOver(route.chosen, patience)) {
+        } else if ((isAwaited || trails(source, route.origin))
+                && isOver(route.arrived, Durations.times(moment, 2))
+                && isOver(route.chosen, patience)) {
             patience = Durations.times(moment, 2);
         }
         if (route.isStarvedFor(patience)) {

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// The reports between members with sites. Each of them gets one with every greeting. A change goes
@@ -147,7 +148,9 @@ final class SiteReports {
     boolean needs(ReportChannel channel, ReportState state, List<ReplicaId> partners) {
         var last = channel.lastSent();
         var peer = channel.peer;
-        if (last.routing().wanted().stream()
+        // The caller of a strong write could ask for its copies only a round trip later.
+        var awaited = context.state.strong().group().filter(_ -> !context.copies.rule().isLocal());
+        if (Stream.concat(last.routing().wanted().stream(), awaited.stream())
                 .anyMatch(it -> state.clock().get(it) > last.state().clock().get(it))) {
             return true;
         }

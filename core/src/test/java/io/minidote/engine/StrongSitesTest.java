@@ -44,6 +44,23 @@ class StrongSitesTest extends StrongScenario {
                 .isIn(List.of("ae", "bd", "ef"), List.of("af", "bd", "fe"));
     }
 
+    /// b and f are no partners. Otherwise a strong write at f would ask for its copies after the
+    /// commit, and wait for another round trip.
+    @Test
+    void withCopiesAllMembersReportStrongWritesUnasked() {
+        var f = cluster.machine("f");
+        b.step(new Input.RequireCopies(new CopyRule("x", 2, 2, Duration.ofSeconds(5))));
+        for (var i = 0; i < 3; i++) {
+            var _ = send(a, "s:n");
+            commitAll();
+            pass(100);
+            assertThat(f.replica.status().peers())
+                    .filteredOn(it -> it.replica().equals(b.id))
+                    .singleElement()
+                    .matches(it -> it.clock().equals(b.view.clock()));
+        }
+    }
+
     @Test
     void aPatternTakesEffectWhileOneLinkIsDown() {
         cluster.cut("a", "c");
