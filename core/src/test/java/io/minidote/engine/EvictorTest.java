@@ -119,6 +119,19 @@ class EvictorTest {
     }
 
     @Test
+    void usesRightAfterTheChoiceOfAPolicyCount() {
+        start(EvictionPolicy.NOEVICTION);
+        var eviction = a.settings.eviction();
+        var bucket = Bytes.of("0");
+        eviction.policy(EvictionPolicy.ALLKEYS_LFU);
+        eviction.used(bucket, Bytes.of("used"));
+        eviction.used(bucket, Bytes.of("used"));
+        cluster.pass(100);
+        assertThat(eviction.frequency(bucket, Bytes.of("used")))
+                .isGreaterThan(eviction.frequency(bucket, Bytes.of("unused")));
+    }
+
+    @Test
     void aValueMayTakeMostOfTheMemory() {
         start(EvictionPolicy.ALLKEYS_RANDOM);
         fill(a, "0", 1, 300, FOR_EVER);

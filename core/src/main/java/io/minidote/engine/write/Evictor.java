@@ -313,12 +313,13 @@ public final class Evictor {
     public void tick() {
         remains.recount();
         removeFragments();
+        // Also without a policy: one may be chosen before the next tick.
+        eviction.setTime(context.steadyTime.toEpochMilli());
         if (!eviction.isOn()) {
             ceiling = Long.MAX_VALUE;
             isExhausted = false;
             return;
         }
-        eviction.setTime(context.steadyTime.toEpochMilli());
         if (!context.steadyTime.isBefore(nextLook)) {
             nextLook = context.steadyTime.plus(PAUSE);
             victims.followSize(context.published().objects());
