@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import io.minidote.programs.Cases;
 import io.minidote.programs.Child;
 import io.minidote.programs.OnlyLong;
@@ -361,14 +362,24 @@ class MemoryBudgetTest extends BudgetScenario {
         var document =
                 Collections.nCopies(29, '"' + incompressible() + '"').toString().replace(" ", "");
         try (var client = node.connect(PATIENCE)) {
+            client.call("JSON.SET", "k0", "$", document).orFail();
+            writeAfterALargeUpdate(client, "JSON.SET", "k1", "$", document);
             var replies = new ArrayList<Reply>();
-            for (var i = 0; i < 5; i++) {
+            for (var i = 2; i < 5; i++) {
                 replies.add(client.call("JSON.SET", "k" + i, "$", document));
             }
             assertThat(replies.getLast()).isInstanceOf(Reply.Failure.class);
             assertThat(client.call("JSON.ARRLEN", "k1").orFail().number()).isEqualTo(29);
         }
         assertWithinBudget();
+    }
+
+    /// The copies of the previous update can outlive its reply for a moment, and take the room.
+    private static void writeAfterALargeUpdate(RespConnection client, String... words) {
+        await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .until(() -> client.call(words), it -> !it.failsWith("ERR not enough memory"))
+                .orFail();
     }
 
     /// The list leaves room for one copy of a long value, but not for two.
@@ -380,8 +391,8 @@ class MemoryBudgetTest extends BudgetScenario {
         var longest = "v".repeat(29 << 20);
         try (var client = node.connect(PATIENCE)) {
             client.call("XADD", "stream", "*", "field", longest).orFail();
-            client.call("SADD", "set", longest).orFail();
-            client.call("JSON.SET", "document", "$", "[\"" + longest + "\"]").orFail();
+            writeAfterALargeUpdate(client, "SADD", "set", longest);
+            writeAfterALargeUpdate(client, "JSON.SET", "document", "$", "[\"" + longest + "\"]");
             Reply reply;
             do {
                 reply = client.call("RPUSH", "list", longest.substring(0, 1 << 20));
