@@ -26,7 +26,8 @@ class GuestHeapTest {
                 new Case("sets", "disk", "G1", 64),
                 new Case("errors", "disk", "Z", 48),
                 new Case("overwrites", "memory", "Serial", 48),
-                new Case("garbage", "disk", "Parallel", 64),
+                // In a smaller heap, the program and the node leave hardly an eighth free.
+                new Case("garbage", "disk", "Parallel", 256),
                 new Case("sets", "memory", "Z", 128),
                 new Case("lists", "disk", "Parallel", 128),
                 new Case("maps", "cluster", "Serial", 128),
