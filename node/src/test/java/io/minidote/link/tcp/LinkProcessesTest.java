@@ -1,19 +1,23 @@
 package io.minidote.link.tcp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.minidote.link.Certificates;
 import io.minidote.link.LinkContract;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Ports;
+import io.minidote.programs.OnlyLong;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +40,7 @@ class LinkProcessesTest {
     }
 
     @Test
+    @OnlyLong
     void aFrozenProcessUnderAFloodHarmsNoOtherAndReturns() throws Exception {
         freezeUnderAFlood(List.of());
     }
@@ -57,8 +62,8 @@ class LinkProcessesTest {
         var atA = run(a, List.of(b, c), "c", "b", tls);
         var atB = run(b, List.of(a, c), "c", "a", tls);
         var atC = run(c, List.of(a, b), "-", "-", tls);
-        LinkContract.within(() -> assertThat(atA.hints()).contains("+b", "+c"));
-        LinkContract.within(() -> assertThat(atB.hints()).contains("+a", "+c"));
+        afterAStart(() -> assertThat(atA.hints()).contains("+b", "+c"));
+        afterAStart(() -> assertThat(atB.hints()).contains("+a", "+c"));
 
         atC.signal("STOP");
         LinkContract.within(() -> assertThat(atA.hints()).contains("-c"));
@@ -75,8 +80,13 @@ class LinkProcessesTest {
         atC.kill();
         LinkContract.within(() -> assertThat(atA.hints()).endsWith("+c", "-c"));
         run(c, List.of(a, b), "-", "-", tls);
-        LinkContract.within(() -> assertThat(atA.hints().getLast()).isEqualTo("+c"));
+        afterAStart(() -> assertThat(atA.hints().getLast()).isEqualTo("+c"));
         assertThat(atA.hints()).doesNotContain("-b");
+    }
+
+    /// The wait includes the start of a JVM and its first handshake.
+    private static void afterAStart(ThrowingRunnable check) {
+        await().atMost(Duration.ofMinutes(2)).untilAsserted(check);
     }
 
     private Node run(
