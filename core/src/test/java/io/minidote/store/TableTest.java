@@ -220,8 +220,7 @@ class TableTest extends KeyMapContract {
                                                 read(new Random(seed), keys, newest, ends, wrong)))
                         .toList();
         var random = new Random(7);
-        var until = System.nanoTime() + 700_000_000L;
-        for (var batch = 1; System.nanoTime() < until && wrong.get().isEmpty(); batch++) {
+        for (var batch = 1; batch <= 30_000 && wrong.get().isEmpty(); batch++) {
             for (var i = 0; i < 16; i++) {
                 var key = random.nextInt(keys) & ~1;
                 var value = Bytes.of(batch + "/" + "x".repeat(random.nextInt(40)));
