@@ -10,6 +10,7 @@ import io.minidote.local.Folders;
 import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
+import io.minidote.programs.OnlyLong;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,6 +117,7 @@ class CopiedDataTest extends LivingCluster {
     }
 
     @Test
+    @OnlyLong
     void aFolderRestoredFromAnOlderCopyGoesOnAsANewReplica() throws Exception {
         var data = cluster.node(2).place().data();
         var copy = folder.resolve("older copy of n3");

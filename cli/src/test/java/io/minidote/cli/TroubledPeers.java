@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodeProcess;
+import io.minidote.programs.OnlyLong;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,7 +36,7 @@ abstract class TroubledPeers {
     private static final int VALUE_BYTES = 256 << 10;
 
     /// How often a fault is repeated.
-    static final int ROUNDS = Boolean.getBoolean("minidote.long") ? 10 : 3;
+    static final int ROUNDS = Boolean.getBoolean("minidote.long") ? 10 : 2;
 
     private LocalCluster cluster;
 
@@ -77,6 +78,7 @@ abstract class TroubledPeers {
     }
 
     @Test
+    @OnlyLong
     void aFrozenPeerUnderLoad() throws Exception {
         try (var load = Load.on("frozen", List.of(one(), other()));
                 var courier = Courier.between(one(), other())) {

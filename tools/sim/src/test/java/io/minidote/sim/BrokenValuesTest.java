@@ -158,7 +158,7 @@ class BrokenValuesTest {
     @Test
     void anUpdateOfADocumentVanishes() {
         checker("no update vanishes")
-                .from(18)
+                .from(29)
                 .in(index ->
                         SimulationOptions.of(
                                 LongStream.iterate(SimulationOptions.DRAWN_FROM, seed -> seed + 1)

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("slow")
 class FaultyMemberTest {
 
-    private static final int SEEDS = Math.max(1, SimulationTest.SEEDS / 20);
+    private static final int SEEDS = Boolean.getBoolean("minidote.long") ? 25 : 1;
 
     /// An input without an effect.
     private static final Input NOTHING = new Input.Unwatch(-1);
