@@ -471,7 +471,7 @@
                         </systemPropertyVariables>
                         <!-- Lincheck rewrites the classes under test by an agent it loads itself, and looks
                              into what they hold, such as comparators. Without the optimiser a JVM has only 48 MiB
-                             for compiled code, and would discard and compile it again and again. -->
+                             for compiled code, and discards some of it early. -->
                         <argLine>${test.compiler} -XX:ReservedCodeCacheSize=240m ${test.collector} ${test.processors} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
                     </configuration>
                 </plugin>
