@@ -120,8 +120,10 @@ class EvictorTest {
 
     @Test
     void usesRightAfterTheChoiceOfAPolicyCount() {
-        start(EvictionPolicy.NOEVICTION);
+        start(EvictionPolicy.ALLKEYS_RANDOM);
         var eviction = a.settings.eviction();
+        eviction.policy(EvictionPolicy.NOEVICTION);
+        cluster.pass(120_000);
         var bucket = Bytes.of("0");
         eviction.policy(EvictionPolicy.ALLKEYS_LFU);
         eviction.used(bucket, Bytes.of("used"));
