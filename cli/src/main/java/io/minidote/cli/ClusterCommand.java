@@ -88,7 +88,7 @@ final class ClusterCommand implements Callable<Integer> {
             names = "--sites",
             paramLabel = "N",
             description =
-                    "Divide the nodes, of each shard, among this number of sites: a, b, and so on."
+                    "Divide the nodes of each shard among this number of sites: a, b, and so on."
                             + " --round-trip and --bandwidth then apply only between sites.")
     private @Nullable Integer sites;
 
@@ -281,7 +281,7 @@ final class ClusterCommand implements Callable<Integer> {
         return names;
     }
 
-    /// A node has one address for all peers, so its relay tells the neighbours by their hellos.
+    /// A node has one address for all peers, so its relay recognises neighbours by their hellos.
     private int relay(NodePlace place, List<NodePlace> places, SlowLinks relays)
             throws IOException {
         var near = site(place).map(bySite(places)::get).orElse(List.of());
@@ -378,7 +378,7 @@ final class ClusterCommand implements Callable<Integer> {
         if (isSlow()) {
             out.printf(
                     "The links between the %s have a round trip of %d ms%s.%n",
-                    sites == null ? "nodes" : "sites",
+                    sites == null ? "nodes" : "nodes of different sites",
                     roundTrip.toMillis(),
                     bandwidth.isLimited() ? " and carry " + bandwidth : "");
         }

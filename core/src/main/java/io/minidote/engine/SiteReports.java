@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /// The reports between members with sites. Each of them gets one with every greeting. A change goes
 /// at once only to the neighbours, the [partners][SiteTopology#partners], the sources of the new
-/// transactions, and members that are stopping.
+/// transactions, and members that are stopping. With a rule for copies, strong writes are reported
+/// to all.
 final class SiteReports {
     /// With each further group of this many members, reports wait one interval longer.
     private static final int MEMBERS_PER_INTERVAL = 32;
@@ -148,7 +149,7 @@ final class SiteReports {
     boolean needs(ReportChannel channel, ReportState state, List<ReplicaId> partners) {
         var last = channel.lastSent();
         var peer = channel.peer;
-        // The caller of a strong write could ask for its copies only a round trip later.
+        // Otherwise the caller of a strong write could ask for its copies only a round trip later.
         var awaited = context.state.strong().group().filter(_ -> !context.copies.rule().isLocal());
         if (Stream.concat(last.routing().wanted().stream(), awaited.stream())
                 .anyMatch(it -> state.clock().get(it) > last.state().clock().get(it))) {

@@ -66,10 +66,15 @@ class RouteCodecTest {
                                     Optional.of(
                                             new PeerMessage.TimeOfDay(
                                                     Instant.ofEpochMilli(1), Optional.empty())),
-                                    Optional.of(new Routing(ONLY_A, ONLY_A, new TreeSet<>(), true)),
+                                    Optional.of(
+                                            new Routing(
+                                                    ONLY_A,
+                                                    new TreeSet<>(List.of(new ReplicaId("b", 2))),
+                                                    new TreeSet<>(),
+                                                    true)),
                                     new ReportState(CLOCK, FLOOR, ONLY_A, Optional.of(FLOOR))
                                             .changesSince(ReportState.EMPTY)),
-                            "5b 00000009 09 00000000 03 01 808004 00 01 0101 0101 00 01 1a 0100"
+                            "5b 00000009 09 00000000 03 01 808004 00 01 0101 01 0001620000000000000002 00 01 1a 0100"
                                     + NAMED
                                     + "ac02 00 010002 0101 01 00 010002"),
                     new Sample("overdue", new PeerMessage.Overdue(A, CLOCK), "5c 01 0101ac02"),

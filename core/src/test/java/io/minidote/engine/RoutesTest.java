@@ -325,7 +325,7 @@ class RoutesTest {
             default -> cluster.cut(entry, "a1");
         }
         write("a1", 3);
-        pass(1_300);
+        pass(fault.equals("full") ? 100 : 1_300);
         assertHits(3, behind(entry));
     }
 

@@ -44,8 +44,8 @@ class StrongSitesTest extends StrongScenario {
                 .isIn(List.of("ae", "bd", "ef"), List.of("af", "bd", "fe"));
     }
 
-    /// b and f are no partners. Otherwise a strong write at f would ask for its copies after the
-    /// commit, and wait for another round trip.
+    /// b and f are not partners. Without these reports, a strong write at f would ask for its
+    /// copies after the commit, and wait for another round trip.
     @Test
     void withCopiesAllMembersReportStrongWritesUnasked() {
         var f = cluster.machine("f");

@@ -23,6 +23,8 @@ public final class PeerCapacities {
     private static final Duration TELL_EVERY = Duration.ofSeconds(2);
     private static final Duration REPEAT_EVERY = Duration.ofSeconds(30);
 
+    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(7);
+
     private record Told(Capacity capacity, Instant at) {}
 
     private final Optional<Link> link;
@@ -31,8 +33,8 @@ public final class PeerCapacities {
     /// The latest report to each connected peer.
     private final Map<String, Told> told = new ConcurrentHashMap<>();
 
-    /// Only the thread that takes a turn knows it.
-    private Instant next = Instant.EPOCH;
+    /// Only the thread that takes a turn changes it.
+    private volatile Instant next = Instant.EPOCH;
 
     PeerCapacities(Optional<Link> link) {
         this.link = link;
@@ -69,8 +71,12 @@ public final class PeerCapacities {
                         > capacity.snapshot() / 64;
     }
 
+    /// A peer repeats its report while it lacks that of this node. So each report is answered,
+    /// unless it may be an answer itself.
     public void told(String peer, Capacity capacity) {
-        if (peers.put(peer, capacity) == null) {
+        var before = told.get(peer);
+        if (peers.put(peer, capacity) == null
+                || before != null && before.at().plus(ANSWER_WITHIN).isBefore(next)) {
             told.remove(peer);
         }
     }

@@ -53,14 +53,13 @@ function column(site, rows, { status, links, cutting }) {
   const traffic = status.sites?.find(each => each.name === site);
   const outward = links.filter(({ a, b }) => (siteOf(a) === site) !== (siteOf(b) === site));
   const isCut = outward.every(link => link.cut);
+  const button = (label, action) => cutting && outward.every(cutting.isPossible)
+    && h('button', { 'aria-label': `${label} site ${site}`, on: { click: () => outward.forEach(cutting[action]) } }, label);
   return h('div', { class: `site ${isCut ? 'cut' : ''}`, style: { width: `${WIDTH}px`, marginLeft: `${GAP}px` }, 'data-key': `site ${site}` },
     h('h3', { title: site, style: { height: `${HEAD + rows * ROW}px` } }, site || 'no site'),
     traffic && h('dl', { title: `The traffic of ${short(status.replica)} with this site since its start, compressed` },
       h('dt', {}, 'sent to'), h('dd', {}, bytes(traffic.sent_bytes)), h('dt', {}, 'got from'), h('dd', {}, bytes(traffic.received_bytes))),
-    cutting && outward.every(cutting.isPossible) && h('button', {
-      'aria-label': `${isCut ? 'Heal' : 'Cut off'} site ${site}`,
-      on: { click: () => outward.forEach(isCut ? cutting.heal : cutting.cut) },
-    }, isCut ? 'Heal' : 'Cut off'));
+    !isCut && button('Cut off', 'cut'), outward.some(link => link.cut) && button('Heal', 'heal'));
 }
 
 function content(cluster) {

@@ -147,7 +147,7 @@ public record SitesReport(
     }
 
     /// The setting allows only plain names, but a member can announce any text.
-    private static String printable(String site) {
+    static String printable(String site) {
         return site.isEmpty()
                 ? "without node.site"
                 : site.chars()

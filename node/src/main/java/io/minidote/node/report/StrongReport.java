@@ -63,7 +63,9 @@ public record StrongReport(
         return Optional.of(
                 "the loss of site %s would stop strong writes: it has %d of %d voters; each site must have fewer than half, which takes three sites"
                         .formatted(
-                                String.join(" or ", needed.keySet()),
+                                needed.keySet().stream()
+                                        .map(SitesReport::printable)
+                                        .collect(Collectors.joining(" or ")),
                                 Collections.max(needed.values()),
                                 voters.size()));
     }

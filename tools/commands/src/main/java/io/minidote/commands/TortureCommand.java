@@ -94,7 +94,7 @@ public final class TortureCommand implements PluginCommand {
             paramLabel = "N",
             description =
                     "Divide the nodes, with the one inside this process, among this number of sites."
-                            + " Most partitions then separate whole sites (default: no sites).")
+                            + " About half of the partitions then separate whole sites (default: no sites).")
     private int sites;
 
     @Option(

@@ -13,9 +13,12 @@ import io.minidote.turn.TurnLimit;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /// Steps a replica as a real node does: requests wait in a [RequestLine], and a [TurnLimit] ends
 /// each turn. Each start draws the size and time of a turn, the time of a sync, and the share of
@@ -35,6 +38,10 @@ final class BusyWriter {
     private final long syncNanos;
     private final int slowPercent;
     private final long turnMicros;
+
+    /// The answers to batches and their parts that had only refusals.
+    private final Set<Response.UpdatedEach> refused = new HashSet<>(); // its order has no effect
+
     private long nanos;
     private boolean wasInterrupted;
 
@@ -69,6 +76,23 @@ final class BusyWriter {
             case Input.Received message -> new Mail.Message(message, 0, 0, false);
             default -> new Mail.Event(0, input);
         };
+    }
+
+    void noteAnswer(Response response) {
+        if (response instanceof Response.UpdatedEach part
+                && part.results().stream().allMatch(Response.class::isInstance)) {
+            refused.add(part);
+        }
+    }
+
+    /// Whether the answer to a batch has the clock and the results of such a part at its end.
+    boolean endsWithRefusedPart(Response whole) {
+        return whole instanceof Response.UpdatedEach(var clock, var results)
+                && IntStream.range(1, results.size())
+                        .anyMatch(from ->
+                                refused.contains(
+                                        new Response.UpdatedEach(
+                                                clock, results.subList(from, results.size()))));
     }
 
     /// Whether another turn has to follow.

@@ -517,7 +517,10 @@ final class RunningNode {
                 network.send(node.name(), peer, envelope);
             }
             case Action.Reply(SimulatedDoor.Call(var then), var response) -> then.accept(response);
-            case Action.Reply(PendingCall to, var response) -> to.answer(response);
+            case Action.Reply(PendingCall to, var response) -> {
+                writer.ifPresent(busy -> busy.noteAnswer(response));
+                to.answer(response);
+            }
             case Action.Reply(var to, var response) -> reply(to, response);
             case Action.Announce(var announcements) -> {
                 trace("announces", announcements, announcements.size());
@@ -643,9 +646,7 @@ final class RunningNode {
             serves = true;
             node.served();
         }
-        if (writer.isPresent()
-                && whole instanceof Response.UpdatedEach(_, var results)
-                && results.getLast() instanceof Response) {
+        if (writer.filter(busy -> busy.endsWithRefusedPart(whole)).isPresent()) {
             run.tell(new Event.EndRefused(answered.request()));
         }
         run.tell(new Event.Answered(self, answered.request(), response, published));

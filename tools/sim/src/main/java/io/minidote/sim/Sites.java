@@ -59,7 +59,7 @@ final class Sites {
                 && !of(from).isEmpty()
                 && !of(to).isEmpty()
                 && !of(from).equals(of(to))) {
-            run.tell(new Event.Crossed(of(to), envelope));
+            run.tell(new Event.Crossed(of(from), of(to), envelope));
         }
         if (!run.has(Feature.WRONG_ROUTES) || !(message instanceof PeerMessage.Report report)) {
             return message;
@@ -69,7 +69,7 @@ final class Sites {
             return message;
         }
         run.tally.add(Count.ROUTE_ALTERED);
-        var wrong = new Routing(some(), some(), new TreeSet<>(), chance.percent(80));
+        var wrong = new Routing(some(), some(), some(), chance.percent(80));
         return new PeerMessage.Report(
                 report.number(),
                 report.base(),

@@ -36,7 +36,8 @@ final class CrossesOnce extends Checker {
     public void on(Event event) {
         switch (event) {
             case Event.Stepped stepped -> isOn = stepped.micros() >= JOINED_MICROS;
-            case Event.Crossed(var site, var envelope) when isOn -> count(site, envelope);
+            case Event.Crossed(var from, var to, var envelope) when isOn ->
+                    count(from, to, envelope);
             case Event.Ended _ when needed > 0 -> {
                 check(
                         repeated <= needed * PERCENT / 100,
@@ -53,10 +54,11 @@ final class CrossesOnce extends Checker {
         }
     }
 
-    private void count(String site, Envelope envelope) {
+    private void count(String from, String to, Envelope envelope) {
         var message = envelope.message();
         for (var frame : NothingSentTwice.frames(message)) {
-            if (crossed.add(new Copy(site, frame.first()))) {
+            crossed.add(new Copy(from, frame.first()));
+            if (crossed.add(new Copy(to, frame.first()))) {
                 needed += frame.bytes().length();
             } else {
                 repeated += frame.bytes().length();

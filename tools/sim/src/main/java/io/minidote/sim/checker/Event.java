@@ -103,7 +103,7 @@ public sealed interface Event {
     /// The links of this run are slow, but no connection ends and no node crashes.
     record ConnectionsStand() implements Event {}
 
-    /// The last update of a batch is refused, perhaps in a later turn than the first. The answer
+    /// A batch was divided, and has the clock of a later part with only refusals. Its answer
     /// follows.
     record EndRefused(Request request) implements Event {}
 
@@ -111,7 +111,7 @@ public sealed interface Event {
     record MemoryLimited(ReplicaId at, MemoryLimit limit) implements Event {}
 
     /// A message leaves for another site, in a run without faults.
-    record Crossed(String site, Envelope envelope) implements Event {}
+    record Crossed(String fromSite, String toSite, Envelope envelope) implements Event {}
 
     /// A message has entered the queue of a slow link to the node `to`.
     record Queued(String to, Envelope envelope) implements Event {}
