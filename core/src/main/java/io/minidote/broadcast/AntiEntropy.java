@@ -75,6 +75,10 @@ public final class AntiEntropy {
     private final Puller puller;
     private final Map<ReplicaId, PeerExchange> peers = new TreeMap<>();
 
+    /// The feeds of all peers. Each turn passes over them, and must allocate nothing for an idle
+    /// one.
+    private List<PeerFeed> feeds = List.of();
+
     private final SiteRoutes routes;
     private final Tails tails = new Tails();
     private boolean savesMemory;
@@ -150,8 +154,8 @@ public final class AntiEntropy {
                     .toList()
                     .forEach(this::remove);
             known = new PeerExchange(from);
-            subscribe(known, Collections.singleton(self));
             peers.put(from, known);
+            subscribe(known, Collections.singleton(self));
         }
         if (!known.connected) {
             known.connected = true;
@@ -167,12 +171,11 @@ public final class AntiEntropy {
             transit.remove(replica.name());
         }
         sentBounds.remove(replica);
-        peers.values()
-                .forEach(peer ->
-                        peer.feeds.keySet().removeIf(it -> it.equals(replica) && !it.equals(self)));
         if (!replica.equals(self)) {
+            peers.values().forEach(peer -> peer.feeds.remove(replica));
             tails.dropUpTo(replica, Long.MAX_VALUE);
         }
+        listFeeds();
         puller.cancel(replica);
     }
 
@@ -289,9 +292,7 @@ public final class AntiEntropy {
 
     /// Sends to each peer as many transactions as its windows allow.
     public void pump() {
-        for (var peer : peers.values()) {
-            peer.feeds.values().forEach(this::pump);
-        }
+        feeds.forEach(this::pump);
         if (savesMemory) {
             tails.trim(limits.messageBytes());
         }
@@ -362,6 +363,11 @@ public final class AntiEntropy {
                 peer.feeds.put(origin, feed);
             }
         }
+        listFeeds();
+    }
+
+    private void listFeeds() {
+        feeds = peers.values().stream().flatMap(peer -> peer.feeds.values().stream()).toList();
     }
 
     private void acknowledge(PeerFeed feed, boolean isFirst) {
@@ -495,11 +501,7 @@ public final class AntiEntropy {
 
     /// True if every peer that can be reached has what it is owed, and nothing is requested.
     public boolean isIdle() {
-        return puller.isIdle()
-                && routes.isIdle()
-                && peers.values().stream()
-                        .flatMap(peer -> peer.feeds.values().stream())
-                        .allMatch(this::isCaughtUp);
+        return puller.isIdle() && routes.isIdle() && feeds.stream().allMatch(this::isCaughtUp);
     }
 
     private boolean isCaughtUp(PeerFeed feed) {
@@ -518,15 +520,14 @@ public final class AntiEntropy {
     public void tick(Instant now, VectorClock taken, boolean pulls) {
         this.now = now;
         routes.tick(now);
-        for (var peer : peers.values()) {
-            for (var feed : peer.feeds.values()) {
-                if (peer.connected
-                        && feed.sent > feed.acknowledged
-                        && !now.isBefore(feed.progressed.plus(transit.patience(peer.id.name())))) {
-                    transit.probe(peer.id.name());
-                }
-                pump(feed);
+        for (var feed : feeds) {
+            var peer = feed.peer;
+            if (peer.connected
+                    && feed.sent > feed.acknowledged
+                    && !now.isBefore(feed.progressed.plus(transit.patience(peer.id.name())))) {
+                transit.probe(peer.id.name());
             }
+            pump(feed);
         }
         puller.tick(now, taken, pulls);
     }

@@ -20,7 +20,6 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Response;
 import io.minidote.state.View;
 import io.minidote.transaction.RequestRecord;
-import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.List;
