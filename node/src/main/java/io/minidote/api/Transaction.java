@@ -10,6 +10,7 @@ import io.minidote.execution.InteractiveTransaction;
 import io.minidote.replica.Change;
 import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
+import io.minidote.replica.RefusalCode;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Watched;
 import io.minidote.shard.Slots;
@@ -49,6 +50,9 @@ public final class Transaction extends Database implements AutoCloseable {
 
     /// The heap for its changes, which are made twice: here, and by the commit.
     private long heap;
+
+    /// The refusal of a change for lack of memory, which the commit repeats.
+    private Optional<String> lackOfMemory = Optional.empty();
 
     /// The slot of its keys so far, in a database with shards.
     private int slot = Slots.NONE;
@@ -92,7 +96,7 @@ public final class Transaction extends Database implements AutoCloseable {
     }
 
     /// Tries the changes out, so that this transaction sees them. A refused one is thrown at once;
-    /// those before it stand.
+    /// those before it stand. After a refusal for lack of memory, the commit is refused too.
     @Override
     public void update(List<Change<?, ?, ?>> changes) {
         var more = NullCheck.copy(changes, "changes");
@@ -111,10 +115,16 @@ public final class Transaction extends Database implements AutoCloseable {
         var size = ChangeSize.of(List.of(change));
         var refusal = admission.refusal(size, heap + size.heap());
         if (refusal.isPresent()) {
+            if (admission.limit().refusal(size.longest()).isEmpty()) {
+                lackOfMemory = refusal;
+            }
             throw new NotDone.Refused(refusal.get());
         }
         if (sketch.update(change.key(), change.operation(), admission.limit())
                 instanceof Prepared.Refused<E>(var why)) {
+            if (RefusalCode.TOOLARGE.marks(why)) {
+                lackOfMemory = Optional.of(change.key() + ": " + why);
+            }
             throw new NotDone.Refused(change.key() + ": " + why);
         }
         heap += 2 * size.heap();
@@ -178,6 +188,10 @@ public final class Transaction extends Database implements AutoCloseable {
     }
 
     private Intent intent() {
+        if (lackOfMemory.isPresent()) {
+            var refused = new Intent.Outcome.Refused(lackOfMemory.get());
+            return _ -> refused;
+        }
         var intent = sketch.intent(number);
         return mayWrite ? intent : intent.reading();
     }

@@ -114,6 +114,29 @@ class AdmissionTest {
     }
 
     @Test
+    void onlyARefusalForMemoryPreventsTheCommit() {
+        var huge =
+                add(
+                        Collections.nCopies(
+                                (int) (Runtime.getRuntime().maxMemory() / LIMIT / 2), LONGEST));
+        try (var transaction = db.transaction()) {
+            assertThatThrownBy(() -> transaction.update(List.of(huge)))
+                    .hasMessageContaining("heap");
+            transaction.counter("b", "version").increment(10);
+            assertThatThrownBy(transaction::commit)
+                    .isInstanceOf(NotDone.Refused.class)
+                    .hasMessageContaining("heap");
+        }
+        try (var transaction = db.transaction()) {
+            assertThatThrownBy(() -> transaction.update(List.of(add(List.of(TOO_LONG)))))
+                    .hasMessageContaining("limit.value");
+            transaction.counter("b", "version").increment(1);
+            transaction.commit();
+        }
+        assertThat(db.counter("b", "version").value()).isEqualTo(1);
+    }
+
+    @Test
     void otherChangesUnderAUsedIdAreRefused() {
         var id = RequestId.of("changes");
         db.session().update(List.of(string("once", new Edit.Append(Bytes.of("x")))), id);

@@ -234,6 +234,49 @@ class DeletingTest {
     }
 
     @Test
+    void aRefusalForMemoryEndsEveryKindOfTransaction() throws IOException {
+        fillBeyondReset("'ZINCRBY', 'z', 1, n");
+        var script = "redis.pcall('DEL', 'z') redis.call('SET', 'version', 2)";
+        a.ask(
+                "FUNCTION",
+                "LOAD",
+                "#!lua name=l\nredis.register_function('f', function() " + script + " end)");
+        String[][] commands = {
+            {"DEL", "z"},
+            {"SET", "z", "text"},
+            {"ZREMRANGEBYRANK", "z", "0", "-3"},
+            {"FLUSHDB"},
+            {"EVAL", script, "0"},
+            {"FCALL", "f", "0"}
+        };
+        for (var command : commands) {
+            answers(a, "MULTI", "+OK");
+            a.ask(command);
+            answers(a, "SET version 2", "+QUEUED");
+            assertThat(a.ask("EXEC")).as(command[0]).startsWith("-").endsWith("(TOOLARGE)");
+        }
+        assertThat(a.ask("EVAL", script, "0")).endsWith("(TOOLARGE)");
+        assertThat(a.ask("EVAL", "redis.call('SET', 'version', 2) redis.call('DEL', 'z')", "0"))
+                .endsWith("(TOOLARGE)");
+        assertThat(a.ask("FCALL", "f", "0")).endsWith("(TOOLARGE)");
+        answers(a, "GET version", "nil");
+        answers(a, "ZCARD z", ":52000");
+    }
+
+    @Test
+    void aScriptWithoutMemoryEndsItsTransactionButAnOrdinaryErrorDoesNot() throws IOException {
+        answers(a, "MULTI", "+OK");
+        a.ask("EVAL", "return ('x'):rep(2e9)", "0");
+        answers(a, "INCR version", "+QUEUED");
+        assertThat(a.ask("EXEC")).startsWith("-").contains("not enough memory");
+
+        answers(a, "MULTI", "+OK");
+        a.ask("EVAL", "return redis.error_reply('ERR not enough memory (TOOLARGE)')", "0");
+        answers(a, "INCR version", "+QUEUED");
+        assertThat(a.ask("EXEC")).endsWith(", :1]");
+    }
+
+    @Test
     void aFlushInPortionsEndsWhileAClientWritesTheKey() throws Exception {
         fillBeyondReset("'HINCRBY', 'h', n, 1");
         var flush = new FutureTask<>(() -> a.ask("FLUSHDB"));

@@ -13,6 +13,7 @@ import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.execution.InteractiveTransaction;
 import io.minidote.replica.Intent;
+import io.minidote.replica.RefusalCode;
 import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
 import io.minidote.transaction.Announcement;
@@ -20,8 +21,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Runs commands inside a transaction. If a command fails after it has made some of its changes,
-/// the whole transaction fails, because no part of a command may remain. So it does if the heap has
-/// no room for a command.
+/// the whole transaction fails, because no part of a command may remain. So it does if a command is
+/// refused for memory: later commands rely on it, and the client could not foresee that.
 public class Attempt implements Writing, ReadContext {
 
     /// The heap for a key in the index of blocked commands.
@@ -37,6 +38,9 @@ public class Attempt implements Writing, ReadContext {
     /// frames.
     private static final int HEAP_OF_COPIES = 6;
 
+    /// Begins the error of a script that the heap, or its own limit, has stopped.
+    private static final String NO_MEMORY = "ERR not enough memory";
+
     private final Writing writing;
 
     /// Made only for a command with many steps.
@@ -50,6 +54,9 @@ public class Attempt implements Writing, ReadContext {
 
     /// The reason why the transaction fails, or empty.
     private String failed = "";
+
+    /// The refusal of an update as too large, or empty. Its command may have ignored it.
+    private String tooLarge = "";
 
     public Attempt(Writing writing) {
         this.writing = writing;
@@ -95,10 +102,20 @@ public class Attempt implements Writing, ReadContext {
             failed = HeapFull.WHY;
             return Errors.HEAP_FULL;
         }
-        if (answer instanceof Answer.Failure(var error) && changes > before && failed.isEmpty()) {
+        if (!tooLarge.isEmpty() && !lacksMemory(answer)) {
+            answer = Answer.error(tooLarge);
+        }
+        if (answer instanceof Answer.Failure(var error)
+                && (changes > before || lacksMemory(answer))
+                && failed.isEmpty()) {
             failed = error.startsWith("ERR ") ? error.substring(4) : error;
         }
         return answer;
+    }
+
+    private static boolean lacksMemory(Answer answer) {
+        return answer instanceof Answer.Failure(var error)
+                && (RefusalCode.TOOLARGE.marks(error) || error.startsWith(NO_MEMORY));
     }
 
     /// Whether commands run in an interactive transaction, and so on the thread of their
@@ -199,6 +216,9 @@ public class Attempt implements Writing, ReadContext {
         var prepared = writing.update(key, operation);
         if (prepared instanceof Prepared.Effect<E>) {
             changes++;
+        } else if (prepared instanceof Prepared.Refused<E>(var why)
+                && RefusalCode.TOOLARGE.marks(why)) {
+            tooLarge = why;
         }
         return prepared;
     }

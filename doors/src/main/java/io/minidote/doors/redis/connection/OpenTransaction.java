@@ -105,7 +105,7 @@ final class OpenTransaction {
         var attempt = LocalAttempt.interactive(here, command, request);
         var answer = attempt.answer(command.changing().orElseThrow(), request);
         if (attempt.outcome(answer) instanceof Intent.Outcome.Refused(var why)) {
-            end("a command failed after some of its changes: " + why);
+            end("a command failed after some of its changes, or for lack of memory: " + why);
         }
         return answer;
     }
