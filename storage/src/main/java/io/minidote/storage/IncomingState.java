@@ -136,7 +136,9 @@ final class IncomingState {
                 state.pieces += Math.ceilDiv(chunk.length(), pieceBytes);
                 state.bytes += chunk.length();
             }
-            state.isComplete = isComplete;
+            if (isComplete) {
+                state.complete();
+            }
             return state;
         } catch (IOException failed) {
             file.close();
@@ -180,8 +182,15 @@ final class IncomingState {
         if (piece.last()) {
             writer.finish();
             file.checkEnd();
-            isComplete = true;
+            complete();
         }
+    }
+
+    /// The donor deletes its file when this one is reported as complete, so it must be durable.
+    private void complete() throws IOException {
+        file.sync();
+        disk.sync();
+        isComplete = true;
     }
 
     Input.StateStored progress(long attempt) {
