@@ -53,6 +53,7 @@ public final class Readiness {
     private final DiskWatch disk;
     private final String path;
     private final MemberHealth members;
+    private final MemoryAdvice memoryAdvice = new MemoryAdvice();
 
     /// The numbers of consecutive checks with each condition.
     private final AtomicLong fullDisk = new AtomicLong();
@@ -126,9 +127,7 @@ public final class Readiness {
                     "the disk of %s has no room for the state of another member".formatted(path));
         }
         if (fullMemory.get() >= CHECKS_UNTIL_FULL) {
-            found.put(
-                    Kind.MEMORY_FULL,
-                    "the memory has no room for the updates of other members; remove data, or raise memory.max");
+            found.put(Kind.MEMORY_FULL, memoryAdvice.text());
         }
         var isBehind = failover.isBehind();
         if (isBehind) {
@@ -160,6 +159,21 @@ public final class Readiness {
                 .map(Status::states)
                 .filter(it -> it.lacksDisk() || lacksDiskForState && it.fetching().isPresent())
                 .isPresent();
+    }
+
+    private MemoryAdvice.Lack lackOfMemory() {
+        if (fullMemory.get() == 0) {
+            return MemoryAdvice.Lack.NONE;
+        }
+        var status = loop.status().orElse(null);
+        if (status == null || status.states().fetching().isPresent() || node.memory.isMerging()) {
+            return MemoryAdvice.Lack.FETCHING;
+        }
+        // The progress quotes the latest failure only while that is a refusal in force.
+        var isRefused = status.states().failure().filter(status.progress()::contains).isPresent();
+        return isRefused && !status.states().lacksDisk()
+                ? MemoryAdvice.Lack.REFUSED
+                : MemoryAdvice.Lack.WAITING;
     }
 
     /// Whether this node is not ready or refuses writes, and its clients have a better one. Any
@@ -241,6 +255,9 @@ public final class Readiness {
                 Thread.sleep(CHECK_EVERY);
                 count(fullDisk, loop.writer().diskFull());
                 count(fullMemory, lacksMemory());
+                if (memoryAdvice.check(lackOfMemory()) && !wasReady) {
+                    LOG.warn("this node is not ready: {}", memoryAdvice.text());
+                }
                 lacksDiskForState = lacksDisk();
                 count(serving, node.isComplete());
                 count(

@@ -77,7 +77,8 @@ function* troubles(status) {
   }
   const share = status.memory.used / status.memory.max;
   if (status.memory.holds_back_peers) {
-    yield ['bad', 'There is no memory for the updates of peers', 'Remove data here, raise memory.max, or set maxmemory-policy.'];
+    yield ['bad', 'There is no memory for the updates of peers',
+      status.states.fetching_from ? 'The node fetches the state of a peer instead.' : 'Remove data here, raise memory.max, or set maxmemory-policy.'];
   } else if (share > 0.75 && (status.memory.policy ?? 'noeviction') === 'noeviction') {
     yield [share > 0.95 ? 'bad' : 'warn', `The data takes ${Math.round(100 * share)} % of the memory that it may`,
       `Beyond ${bytes(status.memory.max)} updates are refused. Remove data, or raise memory.max.`];

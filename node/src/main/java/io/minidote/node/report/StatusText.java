@@ -215,7 +215,9 @@ public final class StatusText {
         if (memory.holdsBackPeers()) {
             facts.put(
                     "full",
-                    "no room for the updates of peers: remove data here, raise memory.max, or set maxmemory-policy");
+                    replica.states().fetching().isPresent()
+                            ? "no room for the updates of peers: fetching a state instead"
+                            : "no room for the updates of peers: remove data here, raise memory.max, or set maxmemory-policy");
         }
         facts.put(
                 "log",
