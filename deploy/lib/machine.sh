@@ -61,18 +61,25 @@ limit_heap() {
 
 # Sets `young` to MiB: 64 for each processor, at most an eighth of the memory, and at least 128.
 # Sets `heap_percent` to the share of the memory that a node's heap may take if all data lies in it.
+# Sets `tool_percent` to the share for other commands.
 size_heap() {
     local mebibytes=$((memory >> 20))
+    local compressed=3020800 # 29.5 GiB, in hundredths of a MiB
     young=$((processors * 64))
     heap_percent=50
+    tool_percent=50
     if [ "$mebibytes" -gt 0 ]; then
         young=$((mebibytes / 8 < young ? mebibytes / 8 : young))
         heap_percent=$((80 - 14000 / mebibytes))
-        # Beyond 31 GiB each reference takes twice the memory. The heap stays below that if the data still fits.
-        if ((mebibytes * heap_percent > 3174400 && mebibytes * 75 <= 3174400)); then
-            heap_percent=$((3174400 / mebibytes))
+        # If a percentage gives more, the JVM doubles the size of references. The heap stays below that if the data still fits.
+        if ((mebibytes * heap_percent > compressed && mebibytes * 71 <= compressed)); then
+            heap_percent=$((compressed / mebibytes))
         fi
         heap_percent=$((heap_percent < 50 ? 50 : heap_percent))
+        # A start cache serves only JVMs with its size of references.
+        if ((mebibytes * tool_percent > compressed)); then
+            tool_percent=$((mebibytes > compressed ? 1 : compressed / mebibytes))
+        fi
     fi
     young=$((young < 128 ? 128 : young))
 }

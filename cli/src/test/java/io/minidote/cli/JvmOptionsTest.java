@@ -89,8 +89,17 @@ class JvmOptionsTest {
     void namedJavaOfAnUntestedVersionGetsNoTuning() throws Exception {
         assertThat(arguments("25.0.3", "bin/minidote serve")).contains("-XX:G1", "-XX:+Unlock");
         assertThat(arguments("27-ea", "bin/minidote serve"))
-                .contains("-XX:+UseG1GC", "-Dminidote.elastic-heap")
+                .contains("-XX:+UseG1GC", "-Dminidote.elastic-heap", "-XX:NewSize=")
                 .doesNotContain("-XX:G1", "-XX:+Unlock", "AOT", "Compiler", "Inline");
+    }
+
+    @Test
+    void startCacheAndToolsKeepCompressedReferencesOnALargeMachine() throws Exception {
+        var large = "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=128g bin/minidote ";
+        assertThat(arguments("25", large + "status")).contains("-XX:MaxRAMPercentage=23 ");
+        var recording = "echo 'echo \"$@\" >lib/start-25.aot.new' >>java/bin/java; ";
+        assertThat(arguments("25", recording + large + "prepare-start; cat lib/start-25.aot"))
+                .contains("-XX:MaxRAMPercentage=23 ");
     }
 
     @Test
@@ -117,7 +126,8 @@ class JvmOptionsTest {
     @CsvSource({
         "-XX:MaxRAM=512m, 53, true",
         "-XX:MaxRAM=4G, 77, true",
-        "-XX:MaxRAM=40g, 77, true",
+        "-XX:MaxRAM=37g, 79, true",
+        "-XX:MaxRAM=40g, 73, true",
         "-XX:MaxRAM=48g, 80, true",
         "-XX:MaxRAM=4g -Xmx1g, 50, false",
         "-XX:MaxRAM=4g -XX:+UseZGC, 50, false"

@@ -1,6 +1,7 @@
 package io.minidote.cli.server;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.CompilationMXBean;
 import java.lang.management.GarbageCollectorMXBean;
@@ -103,6 +104,11 @@ final class G1Heap implements HeapRoom.Heap {
     public long content() {
         return Math.max(
                 HeapRoom.LEAST_ROOM, old.getUsage().getUsed() + survivors.getUsage().getUsed());
+    }
+
+    /// Whether the young generation has the minimum that [#occupied] needs.
+    boolean showsWaste() {
+        return options.getVMOption("NewSize").getOrigin() != VMOption.Origin.DEFAULT;
     }
 
     /// The content with the unused ends of its regions, as far as they show. Only two values of 360

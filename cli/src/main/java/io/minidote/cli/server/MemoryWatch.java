@@ -89,6 +89,10 @@ final class MemoryWatch {
         }
         budget.collectWith(heap.get()::collectYoung, heap.get()::collect);
         if (plan.total() > 0) {
+            if (!heap.get().showsWaste()) {
+                LOG.warn(
+                        "large values may fill the heap unnoticed: add -XX:NewSize=16m to conf/jvm.options");
+            }
             if (plan.total() < MemoryPlan.LEAST_TOTAL) {
                 LOG.warn(
                         "the process may exceed its {} MiB of memory: a node needs 512 MiB",
