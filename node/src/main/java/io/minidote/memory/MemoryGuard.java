@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /// Decides when updates must wait for memory.
 ///
@@ -93,6 +94,8 @@ public final class MemoryGuard {
     private long largest;
 
     private long largestAt;
+
+    private @Nullable String brokenInvariant;
 
     /// @param oldRoom the room for old versions in tables
     /// @param limitData receives the weight beyond which the data may not grow, or [Long#MAX_VALUE]
@@ -204,6 +207,7 @@ public final class MemoryGuard {
         collections++;
     }
 
+    /// Sets all flags from the latest reports. [#checkInvariants] states their relations.
     private void decide(long now) {
         var measured = use;
         if (measured == null) {
@@ -267,6 +271,32 @@ public final class MemoryGuard {
         var mostContent = Math.min(ceiling, measured.largestHeap() - free);
         isExhausted = isFull && measured.content() > mostContent;
         isHeapTight = needed + free > ceiling || hasOutgrown;
+        checkInvariants(lack);
+    }
+
+    private void checkInvariants(long lack) {
+        check(isPaused || lack <= toleratedLack, "updates run only within the tolerated lack");
+        check(
+                isPaused || data.old() - toleratedOld <= oldRoom,
+                "updates run only while old versions have room");
+        check(!isPaused || isScarce, "a pause asks for the collections that end it");
+        check(!isExhausted || isFull, "clients are limited before peers are");
+        check(toleratedOld <= data.old(), "only existing old versions are tolerated");
+        check(toleratedLack >= 0, "a tolerance never causes a pause");
+        check(weightWithRoom <= data.weight(), "growth counts from the least weight");
+    }
+
+    /// Only logs the first violation: no data depends on these flags, and each report renews them.
+    private void check(boolean holds, String invariant) {
+        if (!holds && brokenInvariant == null) {
+            brokenInvariant = invariant;
+            LoggerFactory.getLogger(MemoryGuard.class)
+                    .warn("please report this broken invariant: {} ({}, {})", invariant, data, use);
+        }
+    }
+
+    synchronized Optional<String> brokenInvariant() {
+        return Optional.ofNullable(brokenInvariant);
     }
 
     private boolean hasReader() {

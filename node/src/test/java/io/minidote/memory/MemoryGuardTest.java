@@ -6,6 +6,7 @@ import io.minidote.budget.Claim;
 import io.minidote.budget.MemoryBudget;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -260,5 +261,28 @@ class MemoryGuardTest {
         collectFor(3);
         process(260, 0);
         assertThat(dataLimit).isEqualTo(54 << 20);
+    }
+
+    @Test
+    void invariantsHoldAfterAnyReports() {
+        var random = new Random(1);
+        for (var i = 0; i < 50_000; i++) {
+            switch (random.nextInt(5)) {
+                case 0 -> process(random.nextInt(270), random.nextInt(300));
+                case 1 ->
+                        guard.reportData(
+                                new MemoryGuard.Data(
+                                        random.nextLong(200 << 20),
+                                        random.nextLong(100 << 20),
+                                        0,
+                                        random.nextLong(20 << 20),
+                                        random.nextInt(4) == 0),
+                                now);
+                case 2 -> guard.announce(random.nextLong(MemoryGuard.LARGE, 32 << 20), now);
+                case 3 -> evicts = random.nextBoolean();
+                default -> collectFor(random.nextInt(12));
+            }
+        }
+        assertThat(guard.brokenInvariant()).isEmpty();
     }
 }
