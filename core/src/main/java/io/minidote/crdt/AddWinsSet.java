@@ -229,6 +229,15 @@ public final class AddWinsSet
         }
 
         @Override
+        public int changedElements(Operation effect) {
+            return switch (effect) {
+                case Operation.Add it -> it.elements().size();
+                case Operation.Remove it -> it.elements().size();
+                case Operation.Reset _ -> 1;
+            };
+        }
+
+        @Override
         public void writeState(AddWinsSet state, CausalWriter out) {
             state.members.entries().writer().write(out);
         }

@@ -56,6 +56,12 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
     /// the removal.
     boolean removes(E effect);
 
+    /// The number of elements that an effect changes one by one, as a measure of its work. A run of
+    /// a list counts once.
+    default int changedElements(E effect) {
+        return 1;
+    }
+
     /// The length of the value after an operation that makes it longer, for `limit.value`. Any
     /// number up to `limit` will do if the value stays within that.
     default long reach(O operation, Supplier<S> state, long limit) {

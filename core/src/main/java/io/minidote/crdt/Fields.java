@@ -263,6 +263,10 @@ record Fields(
         return effect.field().type().effectLevel(effect.effect());
     }
 
+    static <S extends Crdt<S, O, E>, O, E> int changedElements(Field.Effect<S, O, E> effect) {
+        return effect.field().type().changedElements(effect.effect());
+    }
+
     /// See [DataType#stateLevel].
     int level() {
         return stream().mapToInt(this::level).max().orElse(0);

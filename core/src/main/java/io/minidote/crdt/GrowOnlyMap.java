@@ -157,6 +157,11 @@ public record GrowOnlyMap(Fields fields)
         }
 
         @Override
+        public int changedElements(Field.Effect<?, ?, ?> effect) {
+            return Fields.changedElements(effect);
+        }
+
+        @Override
         public boolean removes(Field.Effect<?, ?, ?> effect) {
             return Fields.removes(effect);
         }

@@ -126,6 +126,11 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
         }
 
         @Override
+        public int changedElements(Operation effect) {
+            return effect instanceof Operation.Add it ? it.elements().size() : 1;
+        }
+
+        @Override
         public void writeState(GrowOnlySet state, CausalWriter out) {
             out.writeVarint(state.size());
             state.elements.forEach(out::writeBytes);

@@ -43,6 +43,11 @@ final class HyperLogLogType extends DeclaredType<HyperLogLog, Operation, Effect>
     }
 
     @Override
+    public int changedElements(Effect effect) {
+        return effect instanceof Effect.Add it ? 1 + (int) (it.registers().weight() >> 7) : 1;
+    }
+
+    @Override
     public boolean removes(Effect effect) {
         return effect instanceof Effect.Reset;
     }

@@ -46,6 +46,17 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     }
 
     @Override
+    public int changedElements(Effect effect) {
+        return switch (effect) {
+            case Effect.Update it -> Fields.changedElements(it.effect());
+            case Effect.Assign it -> it.assignments().size();
+            case Effect.Remove it -> it.resets().size();
+            case Effect.Clear it -> 1 + it.resets().size();
+            case Effect.ClearWithLives it -> 1 + it.resets().size();
+        };
+    }
+
+    @Override
     public boolean removes(Effect effect) {
         return switch (effect) {
             case Effect.Update(var update) -> Fields.removes(update);

@@ -210,6 +210,15 @@ public record RemoveWinsSet(
         }
 
         @Override
+        public int changedElements(Operation effect) {
+            return switch (effect) {
+                case Operation.Add it -> it.elements().size();
+                case Operation.Remove it -> it.elements().size();
+                case Operation.Reset _ -> 1;
+            };
+        }
+
+        @Override
         public void writeState(RemoveWinsSet state, CausalWriter out) {
             state.live.write(out, CausalWriter::writeBytes);
             out.writeVarint(state.removed.size());

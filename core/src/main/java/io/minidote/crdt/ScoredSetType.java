@@ -179,6 +179,18 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     }
 
     @Override
+    public int changedElements(Effect effect) {
+        return switch (effect) {
+            case Effect.Add it -> it.members().size();
+            case Effect.AddIf it -> it.members().size();
+            case Effect.Remove it -> it.members().size();
+            case Effect.Reset it -> 1 + it.increased().size();
+            case Effect.Retain it -> it.members().size() + it.increased().size();
+            case Effect.Increase _ -> 1;
+        };
+    }
+
+    @Override
     public boolean removes(Effect effect) {
         return effect instanceof Effect.Remove
                 || effect instanceof Effect.Reset

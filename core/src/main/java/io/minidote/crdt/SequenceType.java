@@ -180,6 +180,11 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
     }
 
     @Override
+    public int changedElements(Effect effect) {
+        return effect instanceof Effect.Delete it ? it.names().size() : 1;
+    }
+
+    @Override
     public boolean removes(Effect effect) {
         return effect instanceof Effect.Delete
                 || effect instanceof Effect.Reset

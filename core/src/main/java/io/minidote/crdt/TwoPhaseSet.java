@@ -235,6 +235,15 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
         }
 
         @Override
+        public int changedElements(Operation effect) {
+            return switch (effect) {
+                case Operation.Add it -> it.elements().size();
+                case Operation.Remove it -> it.elements().size();
+                case Operation.Reset _ -> 1;
+            };
+        }
+
+        @Override
         public void writeState(TwoPhaseSet state, CausalWriter out) {
             state.live.write(out, CausalWriter::writeBytes);
             out.writeVarint(state.removed.size());

@@ -18,6 +18,11 @@ public record Effect<S extends Crdt<S, O, E>, O, E>(int offset, Key<S, O, E> key
         return new Effect<>(offset + places, key, effect);
     }
 
+    /// The number of elements that it changes one by one.
+    public int changedElements() {
+        return key.type().changedElements(effect);
+    }
+
     /// Whether it only removes content.
     public boolean removes() {
         return key.type().removes(effect);

@@ -40,7 +40,6 @@ import io.minidote.replica.StepLimit;
 import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
-import io.minidote.transaction.EffectSize;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import io.minidote.transfer.Donor;
@@ -439,7 +438,7 @@ public final class ReplicaContext {
     /// Counts the changed elements of a transaction in the log.
     public void count(Transaction logged) {
         for (var effect : logged.effects()) {
-            changedElements += EffectSize.of(effect.effect());
+            changedElements += effect.changedElements();
         }
     }
 
