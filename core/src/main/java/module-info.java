@@ -123,6 +123,7 @@ module io.minidote.core {
             io.minidote.node,
             io.minidote.sim;
     exports io.minidote.transfer to
+            io.minidote.node,
             io.minidote.storage;
     exports io.minidote.turn to
             io.minidote.node,

@@ -5,7 +5,6 @@ import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.Evictor;
@@ -19,7 +18,7 @@ import io.minidote.replica.MergePlan.TooLarge;
 import io.minidote.state.Objects;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
-import io.minidote.transfer.StateFetcher;
+import io.minidote.transfer.StateRetries;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,10 +68,10 @@ final class MergeHandler {
     /// By donor.
     private final Map<ReplicaId, TooLarge> tooLarge = new TreeMap<>();
 
-    /// The largest weight of the data since the latest of them, and the time when all lapse.
+    /// The largest weight of the data since the latest of them, and its time.
     private long heaviest;
 
-    private Instant tooLargeUntil = Instant.EPOCH;
+    private Instant tooLargeAt = Instant.EPOCH;
 
     /// The number of other replicas' events here, and the time since which more have lacked memory.
     private long foreign;
@@ -147,24 +146,14 @@ final class MergeHandler {
         var weight = context.state.weight();
         tooLarge.keySet().removeIf(context.membership()::isForgotten);
         heaviest = Math.max(heaviest, weight);
-        if (hasShrunk(weight, heaviest) || context.steadyTime.isAfter(tooLargeUntil)) {
+        var age = Duration.between(tooLargeAt, context.steadyTime);
+        if (StateRetries.hasMemoryFailureLapsed(age, intervals(1), weight, heaviest)) {
             tooLarge.clear();
         }
     }
 
-    /// Whether a later state is worth another pause: it is smaller, or its donor had room for the
-    /// updates of this replica.
-    private static boolean mayFit(TooLarge known, VectorClock theirs, long bytes) {
-        return hasShrunk(bytes, known.theirBytes())
-                || (theirs.covers(known.mine()) && !known.theirs().covers(known.mine()));
-    }
-
     private Duration intervals(int count) {
         return Durations.times(context.settings.limits().retryAfter(), count);
-    }
-
-    private static boolean hasShrunk(long size, long before) {
-        return size < before - before / 64;
     }
 
     private boolean mayFetch(ReplicaId peer) {
@@ -350,7 +339,8 @@ final class MergeHandler {
     private void beginPause(ReplicaId donor, SavedState theirs) {
         var ofDonor = tooLarge.get(donor);
         for (var known : ofDonor == null ? tooLarge.values() : List.of(ofDonor)) {
-            if (!mayFit(known, theirs.view().clock(), context.stateFetcher.fileBytes())) {
+            if (!StateRetries.mayFitMemory(
+                    known, theirs.view().clock(), context.stateFetcher.fileBytes())) {
                 context.stateFetcher.refuse(known.why(), Cause.MEMORY);
                 return;
             }
@@ -426,7 +416,7 @@ final class MergeHandler {
                     plan.donor(),
                     new TooLarge(plan.mine(), plan.theirs(), plan.theirBytes(), failed.why()));
             heaviest = context.state.weight();
-            tooLargeUntil = context.steadyTime.plus(intervals(StateFetcher.LONGEST_REST));
+            tooLargeAt = context.steadyTime;
         }
     }
 

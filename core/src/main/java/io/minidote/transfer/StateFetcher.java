@@ -36,14 +36,6 @@ public final class StateFetcher {
     /// transfer.
     private static final int FIRST_TOLERANCE = 3;
 
-    /// Number of intervals before the next transfer, after a state that did not fit.
-    private static final int PATIENCE = 30;
-
-    /// After a long attempt the wait is longer by this factor, up to a number of intervals.
-    private static final int REST_TO_WORK = 10;
-
-    public static final int LONGEST_REST = 900;
-
     private static final String OCCUPIED = "serves other nodes first (limit.transfers)";
 
     private final ExchangeLimits limits;
@@ -468,7 +460,8 @@ public final class StateFetcher {
                 case DAMAGE -> {
                     fail(current, failed.why());
                     notBefore = now.plus(intervals(pauseAfterDamage));
-                    pauseAfterDamage = Math.min(2 * pauseAfterDamage + 1, PATIENCE);
+                    pauseAfterDamage =
+                            Math.min(2 * pauseAfterDamage + 1, StateRetries.SHORTEST_REST);
                 }
                 case MEMORY -> refuse(failed.why() + "; raise memory.max", Cause.MEMORY);
                 case DISK_FULL -> refuse(failed.why(), Cause.DISK_FULL);
@@ -530,8 +523,7 @@ public final class StateFetcher {
         failures++;
         failure = Optional.of(why);
         refusal = Optional.of(new Misfit(donor, clock, cause, why));
-        var rest = REST_TO_WORK * took.dividedBy(limits.retryAfter());
-        notBefore = now.plus(intervals(Math.clamp(rest, PATIENCE, LONGEST_REST)));
+        notBefore = now.plus(intervals(StateRetries.rest(took, limits.retryAfter())));
     }
 
     private void fail(Fetch fetch, String reason) {

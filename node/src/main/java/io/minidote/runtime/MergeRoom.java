@@ -1,7 +1,7 @@
 package io.minidote.runtime;
 
 import io.minidote.clock.ReplicaId;
-import java.time.Duration;
+import io.minidote.transfer.StateRetries;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,35 +14,23 @@ final class MergeRoom {
 
     static final String MISSING = "the disk has no room for the merged data";
 
-    private static final Duration REMEMBERED = Duration.ofMinutes(15);
-
     /// The circumstances at the beginning of a transfer.
     ///
     /// @param room see [Archive#largestSnapshot]
     /// @param weight of the data here
     /// @param theirBytes the announced size of the state
-    record Attempt(ReplicaId donor, Instant began, long room, long weight, long theirBytes) {}
+    record Attempt(ReplicaId donor, Instant began, long room, long weight, long theirBytes)
+            implements StateRetries.DiskAttempt {}
 
     private @Nullable Attempt latest;
 
-    /// The first failure may have had a passing cause, such as the file of another transfer.
     private final List<Attempt> failed = new ArrayList<>();
 
     /// Notes an attempt, and tells whether it may succeed.
     boolean admits(Attempt next) {
         latest = next;
-        failed.removeIf(each -> next.began.isAfter(each.began.plus(REMEMBERED)));
-        return failed.stream().filter(each -> !isBetter(next, each)).count() < 2;
-    }
-
-    private static boolean isBetter(Attempt next, Attempt earlier) {
-        return isLess(earlier.room, next.room)
-                || isLess(next.weight, earlier.weight)
-                || isLess(next.theirBytes, earlier.theirBytes);
-    }
-
-    private static boolean isLess(long size, long other) {
-        return size < other - other / 64;
+        failed.removeIf(each -> StateRetries.hasDiskFailureLapsed(each, next.began));
+        return StateRetries.mayFitDisk(failed, next);
     }
 
     /// Marks the latest attempt as failed, and returns it.
