@@ -94,7 +94,7 @@ class BrokenFailoverTest {
     void aMergeInPlaceCutsItsDrainShort() {
         checker("P15 failover")
                 .in(BrokenFailoverTest::withMergesInPlace)
-                .from(52)
+                .from(83)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

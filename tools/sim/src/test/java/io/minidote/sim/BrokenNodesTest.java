@@ -46,7 +46,7 @@ class BrokenNodesTest {
     void aReplicaThatNeverRecoversFromFullMemoryIsNoticed() {
         checker("P5 deliver")
                 .in(shortRuns(Feature.MEMORY_LIMIT_FOR_PEERS))
-                .from(9)
+                .from(19)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -80,7 +80,7 @@ class BrokenNodesTest {
     void aReplicaThatServesAfterAFreezeWithoutCatchingUpIsNoticed() {
         checker("P15 failover")
                 .in(with(Feature.FREEZES, Feature.FAILOVER))
-                .from(13)
+                .from(35)
                 .notices(replacing(Input.Stalled.class, new Input.Stalled(false)));
     }
 

@@ -176,7 +176,7 @@ class BrokenReplicationTest {
     @Test
     void nothingIsEverSentTwice() {
         checker("P5 deliver")
-                .from(36)
+                .from(39)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -208,7 +208,7 @@ class BrokenReplicationTest {
     void whatWasLeftOutOfAClockIsNotPutBackIn() {
         checker("P4 converge")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(91)
+                .from(97)
                 .notices(breaking(TakesBriefsLiterally::new));
     }
 

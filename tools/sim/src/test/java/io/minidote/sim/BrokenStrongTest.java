@@ -33,7 +33,7 @@ class BrokenStrongTest {
     @Test
     void anAdditionRemovesTheContentThatHasExpiredAtItsReplica() {
         BrokenReplicas.checker("only the group ends lives")
-                .from(8)
+                .from(11)
                 .within(SEARCH.seeds())
                 .in(SEARCH.options())
                 .notices(

@@ -158,7 +158,7 @@ class BrokenValuesTest {
     @Test
     void anUpdateOfADocumentVanishes() {
         checker("no update vanishes")
-                .from(29)
+                .from(37)
                 .in(index ->
                         SimulationOptions.of(
                                 LongStream.iterate(SimulationOptions.DRAWN_FROM, seed -> seed + 1)
