@@ -12,7 +12,7 @@ import java.util.Optional;
 /// new database would lack that write.
 ///
 /// Looked at: the answers to updates and commits, from the step after the view with the
-/// confirmation.
+/// confirmation. A divided batch may answer later for the part that ran before the hold.
 final class HoldStopsWrites extends Checker {
 
     private final Map<ReplicaId, Move> shown = new HashMap<>();
@@ -32,8 +32,9 @@ final class HoldStopsWrites extends Checker {
                     confirmed.put(at, move.last().orElseThrow());
                 }
             }
-            case Event.Answered(var at, var request, Response.Updated _, var view)
+            case Event.Answered(var at, var request, Response.Updated(var clock, _), var view)
                     when confirmed.containsKey(at)
+                            && clock.contains(confirmed.get(at).by())
                             && (request.kind() == Event.Kind.UPDATE
                                     || request.kind() == Event.Kind.COMMIT) ->
                     check(
