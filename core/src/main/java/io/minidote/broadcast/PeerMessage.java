@@ -188,6 +188,9 @@ public sealed interface PeerMessage {
         }
     }
 
+    /// Requests a [Capacity].
+    record AskForCapacity() implements OfRoutes {}
+
     /// The sites of the members, before each [Hello] to a replica that may need a donor.
     record Sites(NavigableMap<ReplicaId, String> sites) implements OfRoutes {
         public Sites {
@@ -393,7 +396,8 @@ public sealed interface PeerMessage {
         }
     }
 
-    /// The size of the data that the sender can hold. Sent when it changes, and twice a minute.
+    /// The size of the data that the sender can hold. Sent on request, when it changes, and twice a
+    /// minute.
     ///
     /// @param memory `memory.max`, in bytes
     /// @param snapshot the largest snapshot that its disk has room for, in bytes; the largest

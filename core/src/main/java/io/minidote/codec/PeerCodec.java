@@ -407,6 +407,7 @@ public final class PeerCodec {
                             new PeerMessage.Overdue(in.readReplica(), in.readClock());
                     case RouteCodec.ASK_TO_RELAY -> new PeerMessage.AskToRelay(readReplicas(in));
                     case RouteCodec.RELAYED -> RouteCodec.readRelayed(in);
+                    case RouteCodec.ASK_FOR_CAPACITY -> new PeerMessage.AskForCapacity();
                     case RouteCodec.SITES -> RouteCodec.readSites(in);
                     case REFUSED -> new PeerMessage.Refused(in.readText());
                     default -> throw in.malformed(start, "a kind of message", "kind " + kind);

@@ -16,6 +16,7 @@ final class RouteCodec {
     static final int ASK_TO_RELAY = 93;
     static final int RELAYED = 94;
     static final int SITES = 95;
+    static final int ASK_FOR_CAPACITY = 96;
 
     private RouteCodec() {}
 
@@ -43,6 +44,7 @@ final class RouteCodec {
                     out.writeTime(report.time());
                 }
             }
+            case PeerMessage.AskForCapacity() -> out.writeByte(ASK_FOR_CAPACITY);
             case PeerMessage.Sites(var sites) -> {
                 out.writeByte(SITES);
                 PeerCodec.writeReplicas(sites.navigableKeySet(), out);

@@ -619,6 +619,7 @@ public final class Replica {
                     PeerMessage.Consensus _,
                     PeerMessage.AskForSubscribers _,
                     PeerMessage.Health _,
+                    PeerMessage.AskForCapacity _,
                     PeerMessage.Capacity _ -> {}
             case PeerMessage.Refused(var why) -> context.joinDecision.refused(why);
         }

@@ -77,6 +77,7 @@ class RouteCodecTest {
                             "5b 00000009 09 00000000 03 01 808004 00 01 0101 01 0001620000000000000002 00 01 1a 0100"
                                     + NAMED
                                     + "ac02 00 010002 0101 01 00 010002"),
+                    new Sample("asks-for-capacity", new PeerMessage.AskForCapacity(), "60"),
                     new Sample("overdue", new PeerMessage.Overdue(A, CLOCK), "5c 01 0101ac02"),
                     new Sample("asks-to-relay", new PeerMessage.AskToRelay(ONLY_A), "5d 0101"),
                     new Sample(

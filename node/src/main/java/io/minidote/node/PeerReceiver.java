@@ -120,6 +120,8 @@ final class PeerReceiver implements Link.Receiver {
                     node.subscribers.asked(peer);
             case PeerMessage.Capacity told when isOfCluster(envelope) ->
                     node.loop.capacities().told(peer, told);
+            case PeerMessage.AskForCapacity() when isOfCluster(envelope) ->
+                    node.loop.capacities().asked(peer);
             case PeerMessage.Health told when isOfCluster(envelope) ->
                     node.readiness.told(peer, told);
             case PeerMessage.Updates _, PeerMessage.Brief _

@@ -1,6 +1,8 @@
 package io.minidote.runtime;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Capacity;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.PeerCodec;
@@ -23,8 +25,6 @@ public final class PeerCapacities {
     private static final Duration TELL_EVERY = Duration.ofSeconds(2);
     private static final Duration REPEAT_EVERY = Duration.ofSeconds(30);
 
-    private static final Duration ANSWER_WITHIN = Duration.ofSeconds(7);
-
     private record Told(Capacity capacity, Instant at) {}
 
     private final Optional<Link> link;
@@ -33,7 +33,6 @@ public final class PeerCapacities {
     /// The latest report to each connected peer.
     private final Map<String, Told> told = new ConcurrentHashMap<>();
 
-    /// Only the thread that takes a turn changes it.
     private volatile Instant next = Instant.EPOCH;
 
     PeerCapacities(Optional<Link> link) {
@@ -48,37 +47,41 @@ public final class PeerCapacities {
         }
         next = now.plus(TELL_EVERY);
         var capacity = own.get();
+        var mayAsk = Capability.ROUTES.isIn(view.level());
+        var question =
+                new Envelope(self, view.membership().cluster(), new PeerMessage.AskForCapacity());
         var message = PeerCodec.write(new Envelope(self, view.membership().cluster(), capacity));
         link.get()
                 .status()
                 .peers()
                 .forEach((peer, counts) -> {
-                    if (counts.connected() && isDue(peer, capacity, now)) {
+                    if (counts.connected() && mayAsk && !peers.containsKey(peer)) {
+                        link.get().send(peer, PeerCodec.write(question), Priority.URGENT);
+                    }
+                    if (counts.connected() && (!mayAsk || isDue(peer, capacity, now))) {
                         told.put(peer, new Told(capacity, now));
                         link.get().send(peer, message, Priority.URGENT);
                     }
                 });
     }
 
-    /// A peer that has not reported may not know its cluster yet, and then ignores reports.
     private boolean isDue(String peer, Capacity capacity, Instant now) {
         var before = told.get(peer);
         return before == null
-                || !peers.containsKey(peer)
                 || !now.isBefore(before.at().plus(REPEAT_EVERY))
                 || capacity.memory() != before.capacity().memory()
                 || Math.abs(capacity.snapshot() - before.capacity().snapshot())
                         > capacity.snapshot() / 64;
     }
 
-    /// A peer repeats its report while it lacks that of this node. So each report is answered,
-    /// unless it may be an answer itself.
     public void told(String peer, Capacity capacity) {
-        var before = told.get(peer);
-        if (peers.put(peer, capacity) == null
-                || before != null && before.at().plus(ANSWER_WITHIN).isBefore(next)) {
-            told.remove(peer);
-        }
+        peers.put(peer, capacity);
+    }
+
+    /// Makes the next turn report to this peer.
+    public void asked(String peer) {
+        told.remove(peer);
+        next = Instant.EPOCH;
     }
 
     public void disconnected(String peer) {
