@@ -13,6 +13,7 @@ import io.minidote.replica.CopyRule;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
+import io.minidote.replica.Status;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.NothingUntold;
@@ -110,6 +111,9 @@ final class RunningNode {
 
     /// How far the node's clock is ahead of the cluster's time, by the latest status.
     Duration clockAhead = Duration.ZERO;
+
+    /// Whether the latest status shows an interrupted state transfer.
+    boolean awaitsDonor;
 
     private boolean wakeScheduled;
     private int ticks;
@@ -599,6 +603,11 @@ final class RunningNode {
         if (response instanceof Response.Inspected(var status)) {
             run.tally.add(Count.EVICTED, settings.eviction().evicted() - evicted);
             evicted = settings.eviction().evicted();
+            awaitsDonor =
+                    status.states()
+                            .fetching()
+                            .filter(it -> it.stage() == Status.Transfer.Stage.INTERRUPTED)
+                            .isPresent();
             clockAhead = status.clocks().ahead().getOrDefault(self, Duration.ZERO);
             run.tally.add(Count.PEERS_HELD_BACK, status.memory().holdsBackPeers() ? 1 : 0);
             run.tell(

@@ -665,4 +665,8 @@ final class SimulatedNode {
                 (id, _) -> new Input.Inspect(id),
                 Asker.NOBODY);
     }
+
+    boolean awaitsDonor() {
+        return running.filter(it -> it.awaitsDonor).isPresent();
+    }
 }

@@ -124,7 +124,7 @@ final class StrongOperator {
                             Asker.NOBODY);
                 }
             }
-        } else if ((!awaitsMerge() && !onlyAwaitsDisk() && ++rounds == PATIENCE)
+        } else if ((!awaitsMerge() && !awaitsDonor() && !onlyAwaitsDisk() && ++rounds == PATIENCE)
                 || needsRestart(node, members)) {
             node.published().strong().group().ifPresent(group -> run.tell(stuck(group, members)));
             rounds = 0;
@@ -144,6 +144,12 @@ final class StrongOperator {
                 && run.has(Feature.MERGES_IN_PLACE)
                 && nodes.stream()
                         .anyMatch(node -> !answered.contains(node.self()) && node.awaitsMerge());
+    }
+
+    /// A node keeps a part of a state for a while if a cut of the chain hides its donor. Meanwhile
+    /// it passes no updates on.
+    private boolean awaitsDonor() {
+        return isChain && nodes.stream().anyMatch(SimulatedNode::awaitsDonor);
     }
 
     /// A node replies only when it has caught up, and rests after a state that its disk had no room

@@ -46,6 +46,11 @@ final class P10Identity extends Checker {
     /// of the update.
     private final Map<ReplicaId, TreeMap<Long, Set<Dot>>> reissued = new HashMap<>();
 
+    private final Map<ReplicaId, VectorClock> clocks = new HashMap<>(); // never iterated
+
+    /// A member may confirm a leave, and lose its disk before the leave ends.
+    private VectorClock onLostDisks = VectorClock.EMPTY;
+
     P10Identity() {
         super("P10 identity");
     }
@@ -86,15 +91,20 @@ final class P10Identity extends Checker {
                             .add(tagged.last());
                 }
             }
-            case Event.Published(var at, var view) -> shown.put(at, view.clock().get(at));
+            case Event.Published(var at, var view) -> {
+                shown.put(at, view.clock().get(at));
+                clocks.put(at, view.clock());
+            }
             case Event.Left(var at, var elsewhere) ->
                     check(
-                            elsewhere.get(at) >= shown.getOrDefault(at, 0L),
+                            elsewhere.join(onLostDisks).get(at) >= shown.getOrDefault(at, 0L),
                             "%s has left with %d updates, and the others have %d of them",
                             at,
                             shown.getOrDefault(at, 0L),
                             elsewhere.get(at));
             case Event.Lost(var at, var elsewhere) -> {
+                onLostDisks =
+                        onLostDisks.join(clocks.getOrDefault(at, VectorClock.EMPTY).cutTo(at, 0));
                 lost.put(at, Long.MAX_VALUE);
                 forgotten.remove(at);
                 excuse(elsewhere);
