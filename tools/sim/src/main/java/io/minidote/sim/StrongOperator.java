@@ -110,6 +110,7 @@ final class StrongOperator {
             return;
         }
         if (answered.containsAll(members)
+                || onlyWrongRoutesDelay(members)
                 || !Capability.STRONG_KEYS.isIn(node.published().level())) {
             isDone = true;
             if (removes && !isChain) {
@@ -150,6 +151,15 @@ final class StrongOperator {
     /// it passes no updates on.
     private boolean awaitsDonor() {
         return isChain && nodes.stream().anyMatch(SimulatedNode::awaitsDonor);
+    }
+
+    /// A node whose routes stay wrong pulls the group's transactions, which can take longer than
+    /// `strong.timeout`. After the whole patience, the answers at most nodes show that the group
+    /// decides.
+    private boolean onlyWrongRoutesDelay(Set<ReplicaId> members) {
+        return rounds == PATIENCE - 1
+                && run.tally.of(Count.ROUTE_ALTERED) > 0
+                && 2 * members.stream().filter(answered::contains).count() > members.size();
     }
 
     /// A node replies only when it has caught up, and rests after a state that its disk had no room

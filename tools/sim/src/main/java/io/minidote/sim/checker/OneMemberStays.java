@@ -1,5 +1,6 @@
 package io.minidote.sim.checker;
 
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Transaction;
@@ -26,6 +27,10 @@ final class OneMemberStays extends Checker {
     private final Map<ReplicaId, Set<ReplicaId>> members = new HashMap<>();
 
     private final Set<ReplicaId> announced = new TreeSet<>();
+
+    /// The dots of the announcements. A crash takes back one that was not on disk.
+    private final Map<ReplicaId, Dot> announcements = new HashMap<>();
+
     private final Set<ReplicaId> left = new TreeSet<>();
 
     /// The replicas that have started again between their announcement and its confirmation.
@@ -54,9 +59,13 @@ final class OneMemberStays extends Checker {
                 }
             }
             case Event.Appended(var at, var tagged) when tagged.first().replica().equals(at) ->
-                    issued(at, tagged.payload());
+                    issued(tagged.first(), tagged.payload());
             case Event.Published(var at, var view) -> members.put(at, view.membership().members());
-            case Event.Started(var at, _, _, _) -> {
+            case Event.Started(var at, _, var recovered, _) -> {
+                var dot = announcements.get(at);
+                if (dot != null && !recovered.contains(dot)) {
+                    announced.remove(at);
+                }
                 if (announced.contains(at) && !left.contains(at)) {
                     interrupted.add(at);
                 }
@@ -74,7 +83,8 @@ final class OneMemberStays extends Checker {
         }
     }
 
-    private void issued(ReplicaId by, Transaction transaction) {
+    private void issued(Dot dot, Transaction transaction) {
+        var by = dot.replica();
         if (transaction instanceof Transaction.Founded) {
             keepers.add(by);
         } else if (transaction instanceof Transaction.Joined(var joiner, _)
@@ -82,6 +92,7 @@ final class OneMemberStays extends Checker {
             keepers.add(joiner);
         } else if (transaction.equals(new Transaction.Forgotten(by))) {
             announced.add(by);
+            announcements.put(by, dot);
         }
     }
 
