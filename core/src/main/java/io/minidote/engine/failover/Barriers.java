@@ -68,7 +68,7 @@ final class Barriers {
             } else if (round.isComplete(needed, now)) {
                 answerFirst(new Response.Acknowledged(needed.size()));
             } else if (presence.isOlder(round.began, 1)) {
-                round.silent(members).forEach(presence::mute);
+                round.silent(members).forEach(member -> presence.mute(member, round.began));
                 answerFirst(new Response.Late(round.lacking(members)));
             } else {
                 open.getLast().round().ask(members, now);

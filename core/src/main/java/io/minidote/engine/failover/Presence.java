@@ -19,10 +19,12 @@ final class Presence {
         /// Unknown before its first message.
         @Nullable ReplicaId replica;
 
+        final Instant connected;
         Instant heard;
         boolean isMute;
 
         Contact(Instant connected) {
+            this.connected = connected;
             heard = connected;
         }
     }
@@ -99,10 +101,11 @@ final class Presence {
         }
     }
 
-    /// A member has let a wait expire. No other one waits for it before its next message.
-    void mute(ReplicaId member) {
+    /// A member has let a wait expire. No other one waits for it before its next message. A member
+    /// that has connected since the wait `began` has not had its time.
+    void mute(ReplicaId member, Instant began) {
         var contact = contacts.get(member.name());
-        if (contact != null) {
+        if (contact != null && !contact.connected.isAfter(began)) {
             contact.isMute = true;
         }
     }
