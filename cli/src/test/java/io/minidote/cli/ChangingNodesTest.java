@@ -172,6 +172,8 @@ class ChangingNodesTest {
                 }
                 assertThat(there.call("EXISTS", "drained").number()).isOne();
 
+                // That release repeats the backlog each second, and its clock follows all copies.
+                line.change(Duration.ofMillis(20), 3 * BYTES_PER_SECOND / 4);
                 setLate(there, "missed", "1");
                 var back = start(1);
                 assertThat(ask(back, "DEL", "missed").number()).isOne();

@@ -56,16 +56,17 @@ final class CatchUpWait {
         var lacking = round.lacking(members);
         var before = missing;
         missing = lacking.total() - context.published().clock().meet(lacking).total();
-        if (missing != before || missing > 0 && isReceiving(members)) {
+        // The answer of an earlier release queues behind its data, also behind repeated ones.
+        if (missing != before
+                || missing > 0 && (context.stateFetcher.isAdvancing() || isReceiving(members))
+                || isReceiving(round.silent(members))) {
             progressed = presence.now();
         }
         return presence.isOlder(progressed, STUCK_AFTER) ? State.STUCK : State.ADVANCING;
     }
 
     private boolean isReceiving(List<ReplicaId> members) {
-        return context.stateFetcher.isAdvancing()
-                || members.stream()
-                        .anyMatch(each -> context.transit.isArrivingInPieces(each.name()));
+        return members.stream().anyMatch(each -> context.transit.isArrivingInPieces(each.name()));
     }
 
     String progress() {
