@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -133,6 +135,52 @@ class StoredValuesTest {
                 values ->
                         samples.forEach(
                                 sample -> assertThat(copy(values, sample)).isEqualTo(sample)));
+    }
+
+    record Order(List<Long> ids, Set<Size> sizes, Map<Long, Item> byId) {}
+
+    /// The modules of Spring Security for Jackson 2 would read them without their declared types.
+    @ParameterizedTest
+    @ValueSource(strings = {"tools.jackson", "com.fasterxml.jackson.databind"})
+    void unmodifiableViewsKeepTheClassesOfTheirContent(String lacking) {
+        var ids = Collections.unmodifiableList(new ArrayList<>(List.of(1L)));
+        var sizes = Collections.unmodifiableSet(new HashSet<>(Set.of(Size.SMALL)));
+        var item = new Item("tea", Size.SMALL, List.of());
+        var byId = Collections.unmodifiableMap(new HashMap<>(Map.of(1L, item)));
+        var samples =
+                List.of(
+                        byId,
+                        new Order(ids, Set.of(), Map.of()),
+                        new Order(List.of(), sizes, Map.of()),
+                        new Order(List.of(), Set.of(), byId));
+        withValues(
+                lacking,
+                values ->
+                        samples.forEach(
+                                sample -> assertThat(copy(values, sample)).isEqualTo(sample)));
+    }
+
+    enum Payment {
+        CREDIT_CARD,
+        DEBIT_CARD;
+
+        @Override
+        public String toString() {
+            return "card";
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tools.jackson", "com.fasterxml.jackson.databind"})
+    void enumsAreStoredByTheirNames(String lacking) {
+        var all = List.of(Payment.values());
+        var counts = new EnumMap<>(Map.of(Payment.CREDIT_CARD, 1, Payment.DEBIT_CARD, 2));
+        withValues(
+                lacking,
+                values -> {
+                    assertThat(copy(values, all)).isEqualTo(all);
+                    assertThat(copy(values, counts)).isEqualTo(counts);
+                });
     }
 
     /// The modules of Spring Security would write them as numbers. Jackson 2 has no module for

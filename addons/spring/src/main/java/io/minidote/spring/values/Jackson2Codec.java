@@ -23,10 +23,15 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import io.minidote.api.Codec;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.springframework.security.jackson2.SecurityJackson2Modules;
 import org.springframework.util.ClassUtils;
 
@@ -65,7 +70,18 @@ final class Jackson2Codec extends TypedJson {
         if (ClassUtils.isPresent(
                 "org.springframework.security.jackson2.SecurityJackson2Modules", classes)) {
             mapper.registerModules(SecurityJackson2Modules.getModules(classes));
+            removeMixInsOfViews();
         }
+    }
+
+    /// Spring Security reads unmodifiable views without their declared types: a `Long` would come
+    /// back as an `Integer`, and a key as a text. Jackson itself reads them correctly.
+    private void removeMixInsOfViews() {
+        Stream.of(
+                        Collections.unmodifiableList(new ArrayList<>()),
+                        Collections.unmodifiableSet(new HashSet<>()),
+                        Collections.unmodifiableMap(new HashMap<>()))
+                .forEach(view -> mapper.addMixIn(view.getClass(), null));
     }
 
     @Override

@@ -27,6 +27,7 @@ import tools.jackson.databind.SerializationConfig;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
+import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import tools.jackson.databind.module.SimpleModule;
@@ -55,6 +56,9 @@ final class Jackson3Codec extends TypedJson {
                         .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                         .disable(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
                         .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+                        .disable(
+                                EnumFeature.WRITE_ENUMS_USING_TO_STRING,
+                                EnumFeature.READ_ENUMS_USING_TO_STRING)
                         .activateDefaultTyping(
                                 types.build(), DefaultTyping.NON_FINAL, JsonTypeInfo.As.PROPERTY);
         // The modules of Spring Security choose numbers for times, which have no zone.
