@@ -221,6 +221,33 @@ class CacheTest {
     }
 
     @Test
+    void aNameWithDotsHasItsTimeToLive() {
+        caching(Programs.inMemory("minidote.cache.times-to-live.shop.Product=1h"))
+                .run(context -> {
+                    cache(context, "shop.Product").put("tea", 1);
+                    var db = context.getBean(Minidote.class);
+                    assertThat(db.lifetime("spring-cache:shop.Product", "tea").expires())
+                            .isPresent();
+                });
+        caching(Programs.inMemory("minidote.cache.times-to-live.shop.Product=soon"))
+                .run(context ->
+                        assertThat(context)
+                                .getFailure()
+                                .hasMessageContaining("times-to-live.shop.Product"));
+    }
+
+    @Test
+    void aValueBeyondTheLimitIsNotCached() {
+        caching(Programs.inMemory("minidote.limit.value=1 KiB"))
+                .run(context -> {
+                    var cache = products(context);
+                    cache.put("milk", "old");
+                    cache.put("milk", "x".repeat(2_000));
+                    assertThat(cache.get("milk")).isNull();
+                });
+    }
+
+    @Test
     void aFullNodeEvictsOnlyEntriesOfCaches() {
         caching(Programs.inMemory("minidote.memory.max=4 MiB"))
                 .run(context -> {

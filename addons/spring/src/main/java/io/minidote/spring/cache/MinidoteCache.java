@@ -101,7 +101,7 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
         return source.counter(CLEARS, name).value();
     }
 
-    /// An entry for which the node has no room counts as evicted at once.
+    /// An entry that is too large, or for which the node has no room, counts as evicted at once.
     @Override
     public void put(Object key, @Nullable Object value) {
         var place = CacheKeys.of(key);
@@ -111,6 +111,9 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
         } catch (NotDone.OutOfMemory | NotDone.NoRoom full) {
             LOG.debug("a value of the cache {} is not stored: {}", name, full.getMessage());
             db.update(List.of(removal(place)));
+        } catch (NotDone.Refused tooLarge) {
+            db.update(List.of(removal(place)));
+            LOG.warn("a value of the cache {} is not stored: {}", name, tooLarge.getMessage());
         }
     }
 

@@ -4,6 +4,7 @@ import io.minidote.api.Minidote;
 import io.minidote.spring.MinidoteAutoConfiguration;
 import io.minidote.spring.values.StoredValues;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -12,6 +13,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.convert.DurationStyle;
 import org.springframework.cache.CacheManager;
 import org.springframework.cache.interceptor.CacheAspectSupport;
 import org.springframework.context.ApplicationContext;
@@ -45,18 +47,34 @@ public class MinidoteCacheAutoConfiguration {
                 properties
                         .bind("minidote.cache.time-to-live", Duration.class)
                         .orElseGet(() -> Duration.ZERO);
-        var byCache =
-                properties
-                        .bind(
-                                "minidote.cache.times-to-live",
-                                Bindable.mapOf(String.class, Duration.class))
-                        .orElseGet(Map::of);
+        var byCache = timesToLive(properties);
         if (usual.isNegative() || byCache.values().stream().anyMatch(Duration::isNegative)) {
             throw new IllegalArgumentException(
                     "a time to live in minidote.cache is negative; 0 stands for no expiry");
         }
         return new MinidoteCacheManager(
                 minidote, StoredValues.of(context), name -> byCache.getOrDefault(name, usual));
+    }
+
+    /// Binds texts, because a map of durations would drop each name that has a dot.
+    private static Map<String, Duration> timesToLive(Binder properties) {
+        var prefix = "minidote.cache.times-to-live";
+        var texts =
+                properties
+                        .bind(prefix, Bindable.mapOf(String.class, String.class))
+                        .orElseGet(Map::of);
+        var times = new HashMap<String, Duration>();
+        texts.forEach((name, text) -> {
+            try {
+                times.put(name, DurationStyle.detectAndParse(text));
+            } catch (IllegalArgumentException wrong) {
+                throw new IllegalArgumentException(
+                        "%s.%s must be a duration such as 30s, not '%s'"
+                                .formatted(prefix, name, text),
+                        wrong);
+            }
+        });
+        return times;
     }
 
     /// Boot's properties choose a store by its type, or configure one.
