@@ -120,6 +120,30 @@ class FailoverTest extends RemovalScenario {
         assertThat(hasBarrier(a)).isFalse();
     }
 
+    @ParameterizedTest
+    @CsvSource({"70, there is no progress", "210, start.catch-up has passed"})
+    void theCatchUpWaitsForAClockThatQueuesBehindData(int pieces, String why) {
+        cluster.fate =
+                message ->
+                        message.content() instanceof PeerMessage.ShownClock
+                                ? List.of()
+                                : List.of(message);
+        start(a, new FailoverSettings(Duration.ofSeconds(20), BarrierMode.OFF, false));
+        cluster.introduce("a", "b", "c");
+        for (var i = 0; i < pieces; i++) {
+            if (i == 69) {
+                assertThat(a.replica.isReadable()).isFalse();
+            }
+            a.step(new Input.Arriving("b"));
+            pass(100);
+        }
+        pass(8_000);
+        assertThat(actions(a, Action.CatchUpExpired.class))
+                .singleElement()
+                .asString()
+                .contains(why);
+    }
+
     @Test
     void aLongTurnDoesNotUseUpTheCatchUp() {
         startBehind(new FailoverSettings(Duration.ofSeconds(4), BarrierMode.OFF, false));
@@ -239,6 +263,20 @@ class FailoverTest extends RemovalScenario {
         a.step(new Input.Barrier(new Asked("first")));
         pass(1_000);
         assertThat(a.answer("first")).isInstanceOf(Response.Late.class);
+        assertThat(a.ask(Input.Barrier::new)).isInstanceOf(Response.Covered.class);
+    }
+
+    @Test
+    void aMemberThatConnectsDuringABarrierCountsForTheNextOne() {
+        cluster.isolate("c");
+        a.step(new Input.Barrier(new Asked("first")));
+        pass(800);
+        a.step(new Input.Disconnected("c"), new Input.Connected("c"));
+        pass(200);
+        assertThat(a.answer("first")).isInstanceOf(Response.Late.class);
+        a.step(new Input.Barrier(new Asked("second")));
+        pass(1_000);
+        assertThat(a.answer("second")).isInstanceOf(Response.Late.class);
         assertThat(a.ask(Input.Barrier::new)).isInstanceOf(Response.Covered.class);
     }
 
