@@ -67,6 +67,10 @@ class ChangingNodesTest {
     }
 
     private NodeInTest start(int index) throws IOException {
+        return start(index, Map.of());
+    }
+
+    private NodeInTest start(int index, Map<String, String> further) throws IOException {
         var settings =
                 Map.of(
                         "node.name",
@@ -83,7 +87,9 @@ class ChangingNodesTest {
                         "2 min",
                         "connect.hand-back",
                         "true");
-        nodes.add(NodeInTest.serving(folder.resolve("n" + index), settings));
+        var all = new TreeMap<>(settings);
+        all.putAll(further);
+        nodes.add(NodeInTest.serving(folder.resolve("n" + index), all));
         return nodes.getLast();
     }
 
@@ -175,7 +181,7 @@ class ChangingNodesTest {
                 // That release repeats the backlog each second, and its clock follows all copies.
                 line.change(Duration.ofMillis(20), 3 * BYTES_PER_SECOND / 4);
                 setLate(there, "missed", "1");
-                var back = start(1);
+                var back = start(1, Map.of("start.catch-up", "2 min"));
                 assertThat(ask(back, "DEL", "missed").number()).isOne();
                 assertThat(back.server().node().failover().expired()).containsEntry("catch-up", 0L);
 
