@@ -2,11 +2,13 @@ package io.minidote.engine;
 
 import io.minidote.base.Capability;
 import io.minidote.base.Durations;
+import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Stability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import java.util.Collections;
+import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -46,6 +48,21 @@ final class RelayedReports {
                     relays.get(Math.floorMod(rounds++, relays.size())).name(),
                     new PeerMessage.AskToRelay(silent));
         }
+    }
+
+    /// The peers for a status. Their clocks include the relayed reports.
+    List<PeerState> peers() {
+        return context.antiEntropy().peers().stream().map(this::withRelayed).toList();
+    }
+
+    private PeerState withRelayed(PeerState peer) {
+        return new PeerState(
+                peer.replica(),
+                peer.connected(),
+                peer.clock().join(context.stability.reportOf(peer.replica()).clock()),
+                peer.unacknowledged(),
+                peer.unsent(),
+                peer.reportedAgo());
     }
 
     void answer(ReplicaId from, PeerMessage.AskToRelay ask) {

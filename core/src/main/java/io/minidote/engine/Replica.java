@@ -735,7 +735,7 @@ public final class Replica {
                 context.published().clock(),
                 context.stability.stable(),
                 context.hybridClock.last(),
-                context.antiEntropy().peers(),
+                peerReports.relayed.peers(),
                 context.antiEntropy().routes().sources(membership.remaining()),
                 context.broadcast.waiting(),
                 context.broadcast.waitingBytes(),

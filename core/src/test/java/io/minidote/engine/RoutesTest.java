@@ -443,4 +443,19 @@ class RoutesTest {
                 .values()
                 .forEach(it -> assertThat(it.replica.status().stable()).isEqualTo(it.view.clock()));
     }
+
+    @Test
+    void theStatusShowsNoLagOfAMemberWhoseReportsAreRelayed() {
+        start("a", "b", "c");
+        disconnect("a", "c");
+        write("a", 5);
+        pass(4_000);
+        assertThat(at("a").replica.status().peers())
+                .filteredOn(it -> it.replica().equals(at("c").id))
+                .singleElement()
+                .satisfies(it -> {
+                    assertThat(it.clock()).isEqualTo(at("a").view.clock());
+                    assertThat(it.connected()).isFalse();
+                });
+    }
 }
