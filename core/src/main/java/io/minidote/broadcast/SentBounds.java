@@ -123,6 +123,18 @@ public final class SentBounds {
         return given;
     }
 
+    /// A reported bound without its unbounded origins outside a group. Silent members may know all
+    /// events of those origins in any case, and no delivered clock covers [#ALL_EVENTS].
+    static VectorClock forGroup(VectorClock given, Collection<ReplicaId> group) {
+        var bound = given;
+        for (var origin : given.replicas()) {
+            if (given.get(origin) == ALL_EVENTS && !group.contains(origin)) {
+                bound = bound.cutTo(origin, 0);
+            }
+        }
+        return bound;
+    }
+
     /// Members are told the bound for replicas other than `heard`, with this time. It is earlier
     /// than one before only if a wrong clock was corrected; the members then take away nothing by
     /// the times that were told with it.

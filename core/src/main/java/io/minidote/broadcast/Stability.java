@@ -45,7 +45,8 @@ public final class Stability {
     ///
     /// @param time everything that the group did up to then has been delivered here
     /// @param stable what the whole group knows
-    /// @param given the most that others can have from the group, up to that time
+    /// @param given the most that others can have from the group, up to that time. It may omit
+    ///   origins outside the group
     public record Island(
             SortedSet<ReplicaId> group, HybridTime time, VectorClock stable, VectorClock given) {
 
@@ -164,7 +165,7 @@ public final class Stability {
                                 time,
                                 VectorClock.meet(group.stream().map(this::counted).toList()),
                                 reports.stream()
-                                        .map(Contacts::given)
+                                        .map(it -> SentBounds.forGroup(it.given(), group))
                                         .reduce(VectorClock.EMPTY, VectorClock::join)));
     }
 

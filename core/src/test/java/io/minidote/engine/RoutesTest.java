@@ -8,6 +8,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.ReportState;
 import io.minidote.clock.Dot;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.replica.Action;
@@ -422,6 +423,23 @@ class RoutesTest {
         var state = ((Decoded.Value<ReportState>) ReportState.EMPTY.with(report.changes())).value();
         assertThat(state.given().orElseThrow().get(at("a1").id))
                 .isEqualTo(neighbour.view.clock().get(at("a1").id));
+    }
+
+    @Test
+    void expiredKeysAreRemovedAfterARestartWhileADistantMemberIsSilent() {
+        start("a1", "b1", "b2");
+        site("b").forEach(b -> disconnect("a1", b));
+        at("b1").restart();
+        connect("b1", "b2");
+        pass(8_000);
+        at("b2").update(
+                        new Change<>(HITS, new StringValue.Operation.Assign(Bytes.of("1"))),
+                        new Change<>(
+                                new Key<>(Bytes.of("0"), Bytes.of("hits"), Expiry.TYPE),
+                                new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + 500)));
+        assertThat(at("b2").view.objects().size(Bytes.of("0"))).isOne();
+        pass(20_000);
+        site("b").forEach(b -> assertThat(at(b).view.objects().size(Bytes.of("0"))).isZero());
     }
 
     @ParameterizedTest
