@@ -112,13 +112,14 @@ public final class SortedPairs {
             return isRemoved;
         }
 
-        boolean walk(long from, Visitor visitor) {
-            for (var i = Math.max(0, floor(from, Long.MIN_VALUE)); i < size; i++) {
+        boolean walk(long first, long second, Visitor visitor) {
+            for (var i = Math.max(0, floor(first, second)); i < size; i++) {
                 var continues =
                         children == LEAF
-                                ? pairs[2 * i] < from
+                                ? pairs[2 * i] < first
+                                        || pairs[2 * i] == first && pairs[2 * i + 1] < second
                                         || visitor.visit(pairs[2 * i], pairs[2 * i + 1])
-                                : children[i].walk(from, visitor);
+                                : children[i].walk(first, second, visitor);
                 if (!continues) {
                     return false;
                 }
@@ -326,8 +327,13 @@ public final class SortedPairs {
     /// Visits each different pair whose first number is at least `from`. The visitor must not
     /// change them.
     public void walk(long from, Visitor visitor) {
+        walk(from, Long.MIN_VALUE, visitor);
+    }
+
+    /// The same from a pair on.
+    public void walk(long first, long second, Visitor visitor) {
         removeLeaving();
-        var _ = root.walk(from, visitor);
+        var _ = root.walk(first, second, visitor);
     }
 
     /// Removes the pairs whose first number is at most `upTo`, as long as the visitor continues.

@@ -20,7 +20,11 @@ public record HybridTime(long packed) implements Comparable<HybridTime>, Weighed
     }
 
     public static HybridTime at(Instant instant) {
-        return new HybridTime(Math.max(0, instant.toEpochMilli()) << COUNT_BITS);
+        return ofMillis(instant.toEpochMilli());
+    }
+
+    public static HybridTime ofMillis(long millis) {
+        return new HybridTime(Math.max(0, millis) << COUNT_BITS);
     }
 
     public Instant instant() {

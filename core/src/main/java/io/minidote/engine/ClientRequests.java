@@ -4,10 +4,12 @@ import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.Writer;
+import io.minidote.execution.ExpiryIndex;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.state.ExpiryFront;
 import io.minidote.state.Objects;
 import io.minidote.state.View;
 import java.lang.ref.WeakReference;
@@ -54,7 +56,7 @@ final class ClientRequests {
     private Instant nextLook = Instant.MIN;
 
     /// Blocked updates know of the keys that expired up to this time, in milliseconds.
-    private long expiredUpTo;
+    private ExpiryFront expiredUpTo = ExpiryFront.START;
 
     /// The views of transactions past their timeout. Their clients may read on while there is room.
     private final List<WeakReference<Objects>> lapsed = new ArrayList<>();
@@ -377,11 +379,15 @@ final class ClientRequests {
 
     private void reportExpired() {
         var now = context.expiryTime().millis();
-        if (context.blockedUpdates.size() > 0) {
-            var keys = context.state.expiryIndex().keys();
-            keys.forEachBetween(expiredUpTo, now, (key, _) -> context.blockedUpdates.expired(key));
-        }
-        expiredUpTo = now;
+        var keys = context.state.expiryIndex().keys();
+        expiredUpTo =
+                context.blockedUpdates.size() == 0
+                        ? ExpiryFront.at(now)
+                        : keys.advance(
+                                expiredUpTo,
+                                now,
+                                ExpiryIndex.STEP,
+                                (key, _) -> context.blockedUpdates.expired(key));
     }
 
     /// Ends the transactions that keep old versions of the data, if these take too much memory.

@@ -16,6 +16,7 @@ import io.minidote.engine.write.Writer;
 import io.minidote.execution.Expired;
 import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.NewNames;
+import io.minidote.state.ExpiryFront;
 import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
@@ -135,6 +136,9 @@ final class ExpiryCollector implements ExpiredKeys {
     private HybridTime deferredAt = HybridTime.ZERO;
 
     private Optional<SortedSet<ReplicaId>> deferredBy = Optional.empty();
+
+    /// Whether deferred removals are left that the next tick resumes.
+    private boolean isResuming;
 
     /// The time of the latest view.
     private HybridTime shown = HybridTime.ZERO;
@@ -440,8 +444,8 @@ final class ExpiryCollector implements ExpiredKeys {
 
     /// Checks deferred removals again: the silent members may have received the content meanwhile.
     private void resume() {
-        index().keys().resume();
-        index().maps().resume();
+        isResuming = index().keys().resume(ExpiryIndex.STEP);
+        isResuming |= index().maps().resume(ExpiryIndex.STEP);
     }
 
     // --- progress of the members
@@ -469,8 +473,11 @@ final class ExpiryCollector implements ExpiredKeys {
             if (reached.time().compareTo(deferredAt) > 0 || !group.equals(deferredBy)) {
                 deferredAt = reached.time();
                 deferredBy = group;
-                resume();
+                isResuming = true;
             }
+        }
+        if (isResuming) {
+            resume();
         }
     }
 
@@ -484,7 +491,7 @@ final class ExpiryCollector implements ExpiredKeys {
     /// because a clock was corrected, or because the members wait for a report of a later time.
     boolean wantsView() {
         var now = context.expiryTime().millis();
-        if (shown.millis() - now > MachineClocks.CLOSE.toMillis()) {
+        if (hasBacklog() || shown.millis() - now > MachineClocks.CLOSE.toMillis()) {
             return true;
         }
         if (index().isEmpty()) {
@@ -495,6 +502,11 @@ final class ExpiryCollector implements ExpiredKeys {
                 || hasCome(index().nextHidden(), now)
                 || now - shown.millis() > context.settings.expiring().delay().toMillis()
                         && (keys.isAnyDue(now) || index().maps().isAnyDue(now));
+    }
+
+    /// Whether more keys have expired than the views so far have counted and reported.
+    boolean hasBacklog() {
+        return context.state.counted().isPaused();
     }
 
     /// True if nothing expires within `soon`, and nothing expired can be removed.
@@ -513,9 +525,10 @@ final class ExpiryCollector implements ExpiredKeys {
     }
 
     void made(View view) {
-        context.keyChangeFeed.passes(view.time());
         shown = view.time();
-        index().hide(shown, context.state);
+        var front = hasBacklog() ? context.state.counted() : ExpiryFront.at(shown.millis());
+        context.keyChangeFeed.passes(shown, front);
+        index().hide(front, context.state);
     }
 
     /// A merged state brings a new index.

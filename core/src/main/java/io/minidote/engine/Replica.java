@@ -242,6 +242,11 @@ public final class Replica {
         return remoteApplier.hasDeliverable();
     }
 
+    /// Whether the latest step has left expired keys for the next one, which should follow at once.
+    public boolean hasExpiryBacklog() {
+        return expiryCollector.hasBacklog();
+    }
+
     /// How far the cluster's time is ahead of the machine's clock; negative if it is behind.
     public Duration correction() {
         return context.machineClocks.correction();

@@ -6,10 +6,12 @@ import static io.minidote.execution.KeyExpiryIndex.NONE;
 import io.minidote.base.PersistentMap;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.state.ExpiryFront;
 import io.minidote.state.Location;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.OptionalLong;
@@ -18,6 +20,10 @@ import java.util.function.Supplier;
 
 /// Index of all that expires in the working state: keys, and fields of maps.
 public final class ExpiryIndex {
+
+    /// Maximum expired keys that one step of a replica counts and reports; the same number of maps
+    /// with expired fields. Later steps take the others.
+    public static final int STEP = 10_000;
 
     private final Supplier<ObjectsBuilder> objects;
     private final KeyExpiryIndex keys;
@@ -30,14 +36,16 @@ public final class ExpiryIndex {
 
     private final Leftovers leftovers;
 
-    /// The time up to which the newest view hides expired fields.
-    private long hidden = HybridTime.ZERO.millis();
+    /// The times up to which [#showing] has followed the views.
+    private ExpiryFront hidden = ExpiryFront.START;
 
     ExpiryIndex(Supplier<ObjectsBuilder> objects) {
         this.objects = objects;
-        keys = new KeyExpiryIndex(objects, ExpiryIndex::ofKey);
-        maps = new KeyExpiryIndex(objects, slot -> ofFields(slot, NONE));
-        showing = new KeyExpiryIndex(objects, slot -> ofFields(slot, hidden));
+        keys = new KeyExpiryIndex(objects, (slot, _) -> ofKey(slot));
+        maps = new KeyExpiryIndex(objects, (slot, _) -> ofFields(slot, NONE));
+        showing =
+                new KeyExpiryIndex(
+                        objects, (slot, address) -> ofFields(slot, hidden.millisOf(address)));
         leftovers = new Leftovers(objects);
     }
 
@@ -103,11 +111,13 @@ public final class ExpiryIndex {
             if (first != next || maps.hasDeferred()) {
                 maps.move(location, first, next);
             }
-            show(location, ofFields(before, hidden), ofFields(after, hidden));
+            show(location, before, hidden, after);
         }
     }
 
-    private void show(Location location, long from, long to) {
+    private void show(Location location, Slot before, ExpiryFront then, Slot after) {
+        var from = ofFields(before, then.millisOf(location.bucket(), location.key()));
+        var to = ofFields(after, hidden.millisOf(location.bucket(), location.key()));
         if (from != to) {
             showing.move(location, from, to);
         }
@@ -116,50 +126,60 @@ public final class ExpiryIndex {
     /// Whether the expiry of a key has reached the newest view and the numbers of keys. Only then
     /// may the key be deferred: they don't look for deferred keys.
     public boolean isHidden(Slot slot) {
-        return ofKey(slot) <= Math.min(hidden, objects.get().counted().millis());
+        return ofKey(slot) <= hidden.min(objects.get().counted()).common();
     }
 
     /// The time at which the next field must be hidden.
     public OptionalLong nextHidden() {
-        return showing.isEmpty() ? OptionalLong.empty() : showing.after(hidden);
+        return showing.isEmpty() ? OptionalLong.empty() : showing.after(hidden.common());
     }
 
-    /// The maps with fields that the newest view shows and that expire by `millis`.
-    public List<Location> hiddenBy(long millis) {
-        return showing.upTo(millis, Integer.MAX_VALUE);
+    /// The maps with fields that the newest view shows and that expire up to a front.
+    public List<Location> hiddenBy(ExpiryFront front) {
+        var found = new ArrayList<Location>();
+        showing.forEachBetween(hidden, front, (location, _) -> found.add(location));
+        return found;
     }
 
-    /// A view was made that hides the fields which have expired by `time`.
-    public void hide(HybridTime time, BaseState state) {
+    /// See [KeyExpiryIndex#reach]; for keys and fields.
+    public ExpiryFront reach(ExpiryFront from, long millis, int most) {
+        var ofKeys = keys.reach(from, millis, most);
+        return showing.isEmpty() ? ofKeys : ofKeys.min(showing.reach(from, millis, most));
+    }
+
+    /// A view was made that hides the fields which have expired up to a front.
+    public void hide(ExpiryFront front, BaseState state) {
         var before = hidden;
         var changed =
-                time.millis() < before // the clock was corrected
-                        ? maps.withDeferred(LEFT_OVER, before, Integer.MAX_VALUE, _ -> true)
-                        : hiddenBy(time.millis());
-        hidden = time.millis();
+                front.isBefore(before) // the clock was corrected
+                        ? maps.withDeferred(
+                                LEFT_OVER, before.millis(), Integer.MAX_VALUE, _ -> true)
+                        : hiddenBy(front);
+        hidden = front;
         for (var location : new LinkedHashSet<>(changed)) { // keys that share a place may repeat
             var slot = state.slot(location);
-            show(location, ofFields(slot, before), ofFields(slot, hidden));
+            show(location, slot, before, slot);
         }
     }
 
     /// Passes the keys to `action` that look different to readers at `time` than at `before`,
     /// because content has expired. After the correction of a clock, `time` is the earlier one.
     void forEachChanged(
-            HybridTime before,
-            HybridTime time,
+            ExpiryFront before,
+            ExpiryFront time,
             BaseState state,
             BiConsumer<Location, Slot> action) {
-        var from = Math.min(before.millis(), time.millis());
-        var upTo = Math.max(before.millis(), time.millis());
-        if (time.millis() < before.millis()) {
-            keys.resumeIfAnyAfter(from);
-            maps.resumeIfAnyAfter(from);
+        var from = before.min(time);
+        var upTo = before.max(time);
+        if (time.isBefore(before)) {
+            keys.resumeIfAnyAfter(from.millis());
+            maps.resumeIfAnyAfter(from.millis());
         }
         var withFields =
                 new LinkedHashSet<>(
-                        from < hidden
-                                ? maps.withDeferred(LEFT_OVER, upTo, Integer.MAX_VALUE, _ -> true)
+                        from.isBefore(hidden)
+                                ? maps.withDeferred(
+                                        LEFT_OVER, upTo.millis(), Integer.MAX_VALUE, _ -> true)
                                 : hiddenBy(upTo));
         keys.forEachBetween(
                 from,

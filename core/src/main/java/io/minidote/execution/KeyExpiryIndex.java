@@ -6,6 +6,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.SortedPairs;
+import io.minidote.state.ExpiryFront;
 import io.minidote.state.Location;
 import io.minidote.state.ObjectsBuilder;
 import io.minidote.state.Slot;
@@ -13,19 +14,17 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.ToLongFunction;
 
 /// An index of keys in the order of a time at which something in them expires. Keys without such a
 /// time are absent.
 ///
-/// An entry is two numbers: the time, and an _address_ of the bucket's number and the key's
-/// [place][PersistentMap#place]. Names and exact times are read from the records.
+/// An entry is two numbers: the time, and the key's [address][ExpiryFront#address]. Names and exact
+/// times are read from the records.
 public final class KeyExpiryIndex {
 
     /// The time of a key without an expiry.
@@ -34,6 +33,12 @@ public final class KeyExpiryIndex {
     /// The time of an expiry without any other object at its key. It is left over from removed
     /// content, and due at once.
     static final long LEFT_OVER = -1;
+
+    /// Gives the time of a key.
+    @FunctionalInterface
+    interface Times {
+        long of(Slot slot, long address);
+    }
 
     /// A bucket with entries.
     private static final class Numbered {
@@ -46,9 +51,12 @@ public final class KeyExpiryIndex {
     }
 
     private final Supplier<ObjectsBuilder> objects;
-    private final ToLongFunction<Slot> times;
+    private final Times times;
     private final Map<Bytes, Numbered> buckets = new HashMap<>(); // never iterated
-    private final NavigableMap<Long, Bytes> names = new TreeMap<>();
+
+    /// The names of the buckets by their numbers. Nearly always a number has one name.
+    private final Map<Long, List<Bytes>> names = new TreeMap<>();
+
     private final SortedPairs entries = new SortedPairs();
 
     /// Expired keys that can't be removed while a member is silent; they are not in [#entries].
@@ -57,8 +65,7 @@ public final class KeyExpiryIndex {
     /// The keys in [#deferred] that are deferred only until a time, by that time.
     private final SortedPairs deferredUntil = new SortedPairs();
 
-    /// @param times gives the time of a key
-    KeyExpiryIndex(Supplier<ObjectsBuilder> objects, ToLongFunction<Slot> times) {
+    KeyExpiryIndex(Supplier<ObjectsBuilder> objects, Times times) {
         this.objects = objects;
         this.times = times;
     }
@@ -86,7 +93,11 @@ public final class KeyExpiryIndex {
             entries.add(to, address);
         } else if (bucket.entries == 0) {
             buckets.remove(location.bucket());
-            names.remove(bucket.number);
+            var sharing = requireNonNull(names.get(bucket.number));
+            sharing.remove(location.bucket());
+            if (sharing.isEmpty()) {
+                names.remove(bucket.number);
+            }
         }
     }
 
@@ -109,9 +120,7 @@ public final class KeyExpiryIndex {
 
     private Numbered add(Bytes name) {
         var number = PersistentMap.place(name);
-        while (names.putIfAbsent(number, name) != null) {
-            number = number + 1 & 0xFFFF_FFFFL;
-        }
+        names.computeIfAbsent(number, _ -> new ArrayList<>(1)).add(name);
         var bucket = new Numbered(number);
         buckets.put(name, bucket);
         return bucket;
@@ -122,7 +131,7 @@ public final class KeyExpiryIndex {
     }
 
     private static long address(Numbered bucket, int place) {
-        return bucket.number << Integer.SIZE | Integer.toUnsignedLong(place);
+        return ExpiryFront.address(bucket.number, place);
     }
 
     private long address(Location location) {
@@ -131,9 +140,10 @@ public final class KeyExpiryIndex {
 
     /// Ignores an expired key until its time changes, or until [#resume].
     public void defer(Location location) {
-        var time = times.applyAsLong(objects.get().slot(location.bucket(), location.key()));
-        if (entries.remove(time, address(location))) {
-            deferred.add(time, address(location));
+        var address = address(location);
+        var time = times.of(objects.get().slot(location.bucket(), location.key()), address);
+        if (entries.remove(time, address)) {
+            deferred.add(time, address);
         }
     }
 
@@ -143,38 +153,49 @@ public final class KeyExpiryIndex {
         deferredUntil.add(millis, address(location));
     }
 
-    public void resume() {
+    /// Resumes the earliest `most` keys, and returns whether others are left.
+    public boolean resume(int most) {
+        var left = new int[] {most};
         deferred.drain(
                 Long.MAX_VALUE,
                 (time, address) -> {
                     entries.add(time, address);
-                    return true;
+                    return --left[0] > 0;
                 });
-        deferredUntil.clear();
+        if (deferred.isEmpty()) {
+            deferredUntil.clear();
+        }
+        return hasDeferred();
     }
 
     /// Resumes all keys if one of them has not expired by `millis`.
     void resumeIfAnyAfter(long millis) {
         if (deferred.ceiling(millis + 1) != Long.MAX_VALUE) {
-            resume();
+            var _ = resume(Integer.MAX_VALUE);
         }
     }
 
-    /// Resumes the keys that were deferred until `millis` or earlier.
+    /// Resumes the keys that were deferred until `millis` or earlier, at most [ExpiryIndex#STEP].
     public void resumeUpTo(long millis) {
+        var left = new int[] {ExpiryIndex.STEP};
         deferredUntil.drain(
                 millis,
                 (_, address) -> {
-                    var bucket = names.get(address >>> Integer.SIZE);
-                    if (!resume(LEFT_OVER, address) && bucket != null) {
-                        objects.get()
-                                .forEachAt(
-                                        bucket,
-                                        (int) address,
-                                        (_, slot) -> resume(times.applyAsLong(slot), address));
+                    if (!resume(LEFT_OVER, address)) {
+                        for (var bucket : bucketsAt(address)) {
+                            objects.get()
+                                    .forEachAt(
+                                            bucket,
+                                            (int) address,
+                                            (_, slot) -> resume(times.of(slot, address), address));
+                        }
                     }
-                    return true;
+                    return --left[0] > 0;
                 });
+    }
+
+    private List<Bytes> bucketsAt(long address) {
+        return names.getOrDefault(address >>> Integer.SIZE, List.of());
     }
 
     private boolean resume(long time, long address) {
@@ -208,7 +229,7 @@ public final class KeyExpiryIndex {
     /// The keys of some buckets with a time from `from` to `upTo`: the deferred ones, then the
     /// earliest others.
     public List<Location> withDeferred(long from, long upTo, int most, Predicate<Bytes> wanted) {
-        if (names.values().stream().noneMatch(wanted)) {
+        if (names.values().stream().flatMap(List::stream).noneMatch(wanted)) {
             return List.of();
         }
         var found = find(deferred, from, upTo, most, wanted);
@@ -223,22 +244,67 @@ public final class KeyExpiryIndex {
     private List<Location> find(
             SortedPairs among, long from, long upTo, int most, Predicate<Bytes> wanted) {
         var found = new ArrayList<Location>();
-        new Search(upTo, most, wanted, (location, _) -> found.add(location)).run(among, from);
+        new Search(ExpiryFront.at(upTo), most, wanted, (location, _) -> found.add(location))
+                .run(among, ExpiryFront.at(from - 1));
         return found;
+    }
+
+    /// The front at `millis`, or a paused one if more than `most` entries lie between `from` and
+    /// it.
+    public ExpiryFront reach(ExpiryFront from, long millis, int most) {
+        var walk =
+                new SortedPairs.Visitor() {
+                    ExpiryFront reached = ExpiryFront.at(millis);
+                    int left = most;
+                    long lastTime;
+                    long lastAddress;
+
+                    @Override
+                    public boolean visit(long time, long address) {
+                        if (time <= millis && left == 0) {
+                            reached = ExpiryFront.paused(lastTime, lastAddress);
+                        }
+                        lastTime = time;
+                        lastAddress = address;
+                        return time <= millis && left-- > 0;
+                    }
+                };
+        walk(entries, from, walk);
+        return walk.reached;
+    }
+
+    private static void walk(SortedPairs among, ExpiryFront after, SortedPairs.Visitor visitor) {
+        if (after.isPaused()) {
+            among.walk(after.millis(), after.last() + 1, visitor);
+        } else {
+            among.walk(after.millis() + 1, visitor);
+        }
     }
 
     /// Passes the keys that expire after `from` and up to `upTo` to `action`, which must not change
     /// objects.
-    public void forEachBetween(long from, long upTo, BiConsumer<Location, Slot> action) {
-        if (from < upTo && entries.ceiling(from + 1) <= upTo) {
-            new Search(upTo, Integer.MAX_VALUE, _ -> true, action).run(entries, from + 1);
+    public void forEachBetween(
+            ExpiryFront from, ExpiryFront upTo, BiConsumer<Location, Slot> action) {
+        if (from.isBefore(upTo) && entries.ceiling(from.common() + 1) <= upTo.millis()) {
+            new Search(upTo, Integer.MAX_VALUE, _ -> true, action).run(entries, from);
         }
+    }
+
+    /// The same for the first `most` entries up to `millis`.
+    ///
+    /// @return the front to continue from
+    public ExpiryFront advance(
+            ExpiryFront from, long millis, int most, BiConsumer<Location, Slot> action) {
+        var upTo = reach(from, millis, most);
+        forEachBetween(from, upTo, action);
+        return upTo;
     }
 
     /// The same for the keys of [#upTo], without those that are only [left over][Leftovers].
     public void forEachUpTo(long millis, int most, BiConsumer<Location, Slot> action) {
         if (entries.ceiling(0) <= millis) {
-            new Search(millis, most, _ -> true, action).run(entries, 0);
+            new Search(ExpiryFront.at(millis), most, _ -> true, action)
+                    .run(entries, ExpiryFront.at(LEFT_OVER));
         }
     }
 
@@ -248,33 +314,41 @@ public final class KeyExpiryIndex {
 
         private static final int TOGETHER = 32;
 
-        private record Entry(long time, Bytes bucket, int place) {}
+        private record Entry(long time, Bytes bucket, long address) {}
 
-        private final long upTo;
+        private final ExpiryFront upTo;
         private final Predicate<Bytes> wanted;
         private final BiConsumer<Location, Slot> action;
         private final LongSet visited = new LongSet();
         private final List<Entry> coming = new ArrayList<>();
         private int left;
 
-        Search(long upTo, int most, Predicate<Bytes> wanted, BiConsumer<Location, Slot> action) {
+        Search(
+                ExpiryFront upTo,
+                int most,
+                Predicate<Bytes> wanted,
+                BiConsumer<Location, Slot> action) {
             this.upTo = upTo;
             left = most;
             this.wanted = wanted;
             this.action = action;
         }
 
-        void run(SortedPairs among, long from) {
-            among.walk(from, (time, address) -> time <= upTo && visit(time, address));
+        void run(SortedPairs among, ExpiryFront after) {
+            walk(
+                    among,
+                    after,
+                    (time, address) -> time <= upTo.millisOf(address) && visit(time, address));
             read();
         }
 
         private boolean visit(long time, long address) {
-            var bucket = requireNonNull(names.get(address >>> Integer.SIZE));
-            if (wanted.test(bucket) && !visited.contains(address)) {
-                visited.add(address);
-                coming.add(new Entry(time, bucket, (int) address));
-                objects.get().expect(bucket, (int) address);
+            for (var bucket : visited.contains(address) ? List.<Bytes>of() : bucketsAt(address)) {
+                if (wanted.test(bucket)) {
+                    visited.add(address);
+                    coming.add(new Entry(time, bucket, address));
+                    objects.get().expect(bucket, (int) address);
+                }
             }
             if (coming.size() >= Math.min(left, TOGETHER)) {
                 read();
@@ -291,15 +365,15 @@ public final class KeyExpiryIndex {
                 objects.get()
                         .forEachAt(
                                 entry.bucket(),
-                                entry.place(),
+                                (int) entry.address(),
                                 (key, slot) -> pass(entry, key, slot));
             }
             coming.clear();
         }
 
         private void pass(Entry entry, Bytes key, Slot slot) {
-            var own = times.applyAsLong(slot);
-            if (own >= entry.time() && own <= upTo && left > 0) {
+            var own = times.of(slot, entry.address());
+            if (own >= entry.time() && own <= upTo.millisOf(entry.address()) && left > 0) {
                 left--;
                 action.accept(new Location(entry.bucket(), key), slot);
             }

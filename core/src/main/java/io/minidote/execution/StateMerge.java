@@ -3,9 +3,9 @@ package io.minidote.execution;
 import io.minidote.base.Bytes;
 import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.eviction.Fragments;
+import io.minidote.state.ExpiryFront;
 import io.minidote.state.Location;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.Objects;
@@ -62,7 +62,7 @@ public final class StateMerge {
     private final @Nullable Fragments fragments;
 
     /// The time at which the keys of the other state were counted.
-    private final HybridTime counted;
+    private final ExpiryFront counted;
 
     private final Deque<Task> round = new ArrayDeque<>();
     private final LongSet appeared = new LongSet();

@@ -23,6 +23,7 @@ import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.Bucket;
 import io.minidote.state.DedupWindow;
+import io.minidote.state.ExpiryFront;
 import io.minidote.state.Location;
 import io.minidote.state.LostWrites;
 import io.minidote.state.MemoryLimit;
@@ -173,7 +174,9 @@ public final class WorkingState implements BaseState {
 
     @Override
     public Bucket bucket(Bytes bucket, HybridTime time) {
-        count(time);
+        if (!counted().isPaused()) { // only views continue a backlog
+            count(time, ExpiryIndex.STEP);
+        }
         return objects().bucket(bucket, time);
     }
 
@@ -522,9 +525,9 @@ public final class WorkingState implements BaseState {
     }
 
     /// Adds a key to the indexes, which was last counted at the time `counted`.
-    void enter(Location location, Slot slot, HybridTime counted) {
+    void enter(Location location, Slot slot, ExpiryFront counted) {
         if (slot.isIndexed()) {
-            objects.recount(location.bucket(), slot, counted);
+            objects.recount(location, slot, counted);
             index(location, slot);
         }
     }
@@ -616,24 +619,35 @@ public final class WorkingState implements BaseState {
         return answers != before;
     }
 
+    /// The expiries that the numbers of keys have reached.
+    public ExpiryFront counted() {
+        return objects.counted();
+    }
+
     /// Updates the number of keys that have not expired at a time, unless that is an earlier one.
-    private void count(HybridTime time) {
-        if (!expiryIndex.isEmpty() && time.compareTo(objects.counted()) > 0) {
-            recount(time);
+    private void count(HybridTime time, int most) {
+        var from = counted();
+        if (from.common() < time.millis() && (!expiryIndex.isEmpty() || from.isPaused())) {
+            recount(expiryIndex.reach(from, time.millis(), most));
         }
     }
 
-    private void recount(HybridTime time) {
-        objects.countAt(
-                time, action -> expiryIndex.forEachChanged(objects.counted(), time, this, action));
+    private void recount(ExpiryFront to) {
+        objects.countAt(to, action -> expiryIndex.forEachChanged(counted(), to, this, action));
     }
 
     /// @param stable the clock of the last [#stabilize]
     public View view(VectorClock clock, VectorClock stable, HybridTime time) {
-        if (time.millis() < objects.counted().millis()) { // the clock was corrected
-            recount(time);
+        return view(clock, stable, time, Integer.MAX_VALUE);
+    }
+
+    /// The same if at most `most` keys have expired since the last view. The others are hidden too,
+    /// but stay in the numbers of keys until a later view.
+    public View view(VectorClock clock, VectorClock stable, HybridTime time, int most) {
+        if (time.millis() < counted().millis()) { // the clock was corrected
+            recount(ExpiryFront.at(time.millis()));
         }
-        count(time);
+        count(time, most);
         return new View(
                 clock,
                 stable,

@@ -34,7 +34,7 @@ public final class Objects implements Weighed {
                     PersistentMap.empty(),
                     0,
                     PersistentMap.empty(),
-                    HybridTime.ZERO,
+                    ExpiryFront.START,
                     Optional.empty());
 
     /// Null once the objects are taken back. A thread that is reading has a reference of its own,
@@ -46,10 +46,10 @@ public final class Objects implements Weighed {
 
     private final long weight;
 
-    /// Number of keys that clients see in each bucket at the time [#counted].
+    /// Number of keys that clients see in each bucket at the times of [#counted].
     final PersistentMap<Bytes, KeyCount> counts;
 
-    final HybridTime counted;
+    final ExpiryFront counted;
 
     /// The builder that made them, if it may continue in place.
     private volatile Optional<ObjectsBuilder> maker;
@@ -58,7 +58,7 @@ public final class Objects implements Weighed {
             PersistentMap<Bytes, KeyMap<Slot>> buckets,
             long weight,
             PersistentMap<Bytes, KeyCount> counts,
-            HybridTime counted,
+            ExpiryFront counted,
             Optional<ObjectsBuilder> maker) {
         this.buckets = buckets;
         this.weight = weight;
@@ -196,7 +196,8 @@ public final class Objects implements Weighed {
         return keys(bucket).size();
     }
 
-    /// Number of keys of a bucket that clients see, in the view to which these objects belong.
+    /// Number of keys of a bucket that clients see, in the view to which these objects belong. Just
+    /// after many keys have expired together, it still includes some of them.
     public KeyCount count(Bytes bucket) {
         return counts.getOrDefault(bucket, KeyCount.NONE);
     }

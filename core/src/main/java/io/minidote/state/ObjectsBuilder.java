@@ -55,7 +55,7 @@ public final class ObjectsBuilder implements Weighed {
     /// The current value of [Objects#counts].
     private PersistentMap<Bytes, KeyCount> counts;
 
-    private HybridTime counted;
+    private ExpiryFront counted;
 
     /// The changes of the [KeyCount] of the [#latest] bucket that [#counts] lacks.
     private int uncounted;
@@ -158,14 +158,14 @@ public final class ObjectsBuilder implements Weighed {
         if (!keys.load(key, record, FORM.mark(slot))) {
             return false;
         }
-        account(weighed, Slot.EMPTY, slot);
+        account(key, weighed, Slot.EMPTY, slot);
         return true;
     }
 
     /// Weighs and counts the change of a key of the [#latest] bucket.
     ///
     /// @param weighed the bucket before the change
-    private void account(long weighed, Slot old, Slot young) {
+    private void account(Bytes key, long weighed, Slot old, Slot young) {
         var bucket = latest.orElseThrow();
         if (bucket.isWeighed()) {
             weight +=
@@ -175,7 +175,8 @@ public final class ObjectsBuilder implements Weighed {
                             - weighed;
             weight += young.indexWeight() - old.indexWeight();
         }
-        count(old.count(counted), young.count(counted));
+        var time = counted.timeOf(bucket.name(), key);
+        count(old.count(time), young.count(time));
     }
 
     /// See [KeyMap.Editor#adopt].
@@ -219,7 +220,7 @@ public final class ObjectsBuilder implements Weighed {
             keys.put(key, young);
         }
 
-        account(weighed, old, young);
+        account(key, weighed, old, young);
         latestKey = key;
         latestSlot = young;
         return keys.size() - before;
@@ -280,21 +281,24 @@ public final class ObjectsBuilder implements Weighed {
     ///
     /// @param changed passes on the keys that clients may see differently since the last time, each
     ///   once
-    public void countAt(HybridTime time, Consumer<BiConsumer<Location, Slot>> changed) {
-        changed.accept((location, slot) -> {
-            var _ = touch(location.bucket());
-            count(slot.count(counted), slot.count(time));
-        });
-        counted = time;
+    public void countAt(ExpiryFront front, Consumer<BiConsumer<Location, Slot>> changed) {
+        changed.accept((location, slot) -> recount(location, slot, counted, front));
+        counted = front;
     }
 
     /// Updates the numbers of keys for one key that was last counted at an earlier time.
-    public void recount(Bytes bucket, Slot slot, HybridTime earlier) {
-        touch(bucket);
-        count(slot.count(earlier), slot.count(counted));
+    public void recount(Location location, Slot slot, ExpiryFront earlier) {
+        recount(location, slot, earlier, counted);
     }
 
-    public HybridTime counted() {
+    private void recount(Location location, Slot slot, ExpiryFront from, ExpiryFront to) {
+        var _ = touch(location.bucket());
+        count(
+                slot.count(from.timeOf(location.bucket(), location.key())),
+                slot.count(to.timeOf(location.bucket(), location.key())));
+    }
+
+    public ExpiryFront counted() {
         return counted;
     }
 

@@ -3,10 +3,12 @@ package io.minidote.strong;
 import io.minidote.base.Bytes;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.StrongWrites;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
+import io.minidote.state.ExpiryFront;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import java.util.LinkedHashSet;
@@ -28,29 +30,30 @@ final class EndedQueues {
     /// A key stays here until an entry with its removal has counted.
     private final SequencedSet<Location> due = new LinkedHashSet<>();
 
-    /// The keys that have expired up to this time are known, in milliseconds.
-    private long known;
+    /// The keys that have expired up to this front are known.
+    private ExpiryFront known;
 
     EndedQueues(Host host, ReplicaId group) {
         this.host = host;
-        known = GroupTime.passed(host.head(group)).millis();
+        known = ExpiryFront.at(GroupTime.passed(host.head(group)).millis());
     }
 
     /// Adds the removals to a draft that has no calls yet.
     void removeOn(EntryDraft draft, HybridTime now) {
         var state = host.state();
-        state.expiryIndex()
-                .keys()
-                .forEachBetween(
-                        known,
-                        now.millis(),
-                        (key, slot) -> {
-                            if (state.strong().covers(key.bucket(), key.key())
-                                    && hasEnded(slot, now)) {
-                                due.add(key);
-                            }
-                        });
-        known = now.millis();
+        known =
+                state.expiryIndex()
+                        .keys()
+                        .advance(
+                                known,
+                                now.millis(),
+                                ExpiryIndex.STEP,
+                                (key, slot) -> {
+                                    if (state.strong().covers(key.bucket(), key.key())
+                                            && hasEnded(slot, now)) {
+                                        due.add(key);
+                                    }
+                                });
         var keys = due.iterator();
         for (var left = MOST; left > 0 && keys.hasNext(); ) {
             var key = keys.next();

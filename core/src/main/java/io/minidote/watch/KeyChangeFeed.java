@@ -7,11 +7,13 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Action;
 import io.minidote.replica.KeyChange;
+import io.minidote.state.ExpiryFront;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
@@ -20,9 +22,11 @@ import io.minidote.transaction.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -32,6 +36,9 @@ import java.util.function.Supplier;
 /// listeners it costs nothing.
 ///
 /// After the merge of a state only the merge is reported, because its changed keys are not known.
+///
+/// If many keys expire together, each view reports a part of them. A key that changes before its
+/// turn is reported at once, so its expiry precedes its change.
 public final class KeyChangeFeed {
 
     /// @param isIn whether a view shows it
@@ -51,8 +58,11 @@ public final class KeyChangeFeed {
     /// The time of that transaction.
     private HybridTime now = HybridTime.ZERO;
 
-    /// The time up to which expiries are reported.
-    private HybridTime reported = HybridTime.ZERO;
+    /// The times up to which expiries are reported.
+    private ExpiryFront reported = ExpiryFront.START;
+
+    /// Changed keys that [#reported] has yet to pass, with the times up to which they are reported.
+    private final Map<Location, HybridTime> ahead = new HashMap<>(); // never iterated
 
     /// The time of the newest view.
     private HybridTime newest = HybridTime.ZERO;
@@ -73,6 +83,7 @@ public final class KeyChangeFeed {
         wanted = told;
         before.clear();
         coming.clear();
+        ahead.clear();
     }
 
     /// Whether there are listeners.
@@ -89,7 +100,14 @@ public final class KeyChangeFeed {
     public void before(Dot first) {
         if (wanted) {
             now = clock.get();
-            add(first, expiredUpTo(now));
+            if (now.millis() != reported.millis()
+                    && !reported.isPaused()
+                    && !state.counted().isPaused()) {
+                var front = state.expiryIndex().reach(reported, now.millis(), ExpiryIndex.STEP);
+                if (!front.isPaused()) {
+                    add(first, expiredUpTo(front));
+                }
+            }
         }
     }
 
@@ -138,6 +156,9 @@ public final class KeyChangeFeed {
 
     private void note(
             Dot first, Location location, Changing change, Slot after, List<KeyChange> notices) {
+        if (reported.common() < now.millis()) {
+            reportAhead(location, change.before(), after, notices);
+        }
         var was = change.before().showsAny(now);
         var is = after.showsAny(now);
         if (!was && !is || location.bucket().equals(Upgrade.BUCKET)) {
@@ -156,6 +177,13 @@ public final class KeyChangeFeed {
                                 isEvicting));
                 return;
             }
+        }
+    }
+
+    private void reportAhead(Location location, Slot before, Slot after, List<KeyChange> notices) {
+        expiry(location, before, now).ifPresent(notices::add);
+        if (expiry(location, after, now).isPresent()) {
+            ahead.put(location, now);
         }
     }
 
@@ -218,46 +246,67 @@ public final class KeyChangeFeed {
     }
 
     /// A view with this time was made, so keys and fields may have expired.
-    public void passes(HybridTime time) {
+    ///
+    /// @param front the expiries that it has counted
+    public void passes(HybridTime time, ExpiryFront front) {
         if (wanted) {
             // After the correction of a clock, no published view may ever have this time.
             add(
                     view -> view.time().compareTo(time) >= 0 || newest.compareTo(time) < 0,
-                    expiredUpTo(time));
+                    expiredUpTo(front.isPaused() ? front.max(reported) : front));
+        } else {
+            reported = ExpiryFront.at(time.millis());
         }
         newest = time;
-        reported = time;
     }
 
     /// The expiries that are not reported yet.
-    private List<KeyChange> expiredUpTo(HybridTime time) {
-        var since = reported;
-        reported = time;
-        var index = state.expiryIndex();
-        if (since.equals(HybridTime.ZERO) || since.millis() >= time.millis() || index.isEmpty()) {
-            return List.of();
-        }
+    private List<KeyChange> expiredUpTo(ExpiryFront front) {
         var notices = new ArrayList<KeyChange>();
-        index.keys()
-                .forEachBetween(
-                        since.millis(),
-                        time.millis(),
-                        (location, slot) -> {
-                            if (slot.showsAny(false, since)) {
-                                notices.add(
-                                        new KeyChange.Expired(location.bucket(), location.key()));
-                            }
-                        });
-        for (var location : index.hiddenBy(time.millis())) {
-            var slot = state.slot(location);
-            var due = slot.get(RecursiveResetMap.TYPE).dueAfter(since.millis()).orElse(View.NEVER);
-            if (due <= time.millis() && slot.showsAny(since) && !slot.isOver(time)) {
-                notices.add(
-                        new KeyChange.FieldsExpired(
-                                location.bucket(), location.key(), slot.showsAny(time)));
+        var index = state.expiryIndex();
+        if (reported.millis() > 0 && reported.isBefore(front) && !index.isEmpty()) {
+            index.keys()
+                    .forEachBetween(
+                            reported,
+                            front,
+                            (location, slot) -> ofKey(location, slot).ifPresent(notices::add));
+            for (var location : index.hiddenBy(front)) {
+                var time = front.timeOf(location.bucket(), location.key());
+                ofFields(location, state.slot(location), time).ifPresent(notices::add);
             }
         }
+        reported = front;
+        if (!state.counted().isPaused()) {
+            ahead.clear();
+        }
         return notices;
+    }
+
+    /// The expiry of a key or of its fields by a time, unless it is reported.
+    private Optional<KeyChange> expiry(Location location, Slot slot, HybridTime time) {
+        return slot.isOver(time) ? ofKey(location, slot) : ofFields(location, slot, time);
+    }
+
+    private Optional<KeyChange> ofKey(Location location, Slot slot) {
+        var since = reported(location);
+        return !slot.isOver(since) && slot.showsAny(false, since)
+                ? Optional.of(new KeyChange.Expired(location.bucket(), location.key()))
+                : Optional.empty();
+    }
+
+    private Optional<KeyChange> ofFields(Location location, Slot slot, HybridTime time) {
+        var since = reported(location);
+        var due = slot.get(RecursiveResetMap.TYPE).dueAfter(since.millis()).orElse(View.NEVER);
+        return due <= time.millis() && slot.showsAny(since) && !slot.isOver(time)
+                ? Optional.of(
+                        new KeyChange.FieldsExpired(
+                                location.bucket(), location.key(), slot.showsAny(time)))
+                : Optional.empty();
+    }
+
+    private HybridTime reported(Location location) {
+        var time = reported.timeOf(location.bucket(), location.key());
+        return ahead.isEmpty() ? time : time.max(ahead.getOrDefault(location, time));
     }
 
     /// Reports the changes that a new view shows.

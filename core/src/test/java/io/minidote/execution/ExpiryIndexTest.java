@@ -3,6 +3,7 @@ package io.minidote.execution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.PersistentMap;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -17,10 +18,11 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Release;
 import io.minidote.state.DedupWindow;
+import io.minidote.state.ExpiryFront;
 import io.minidote.state.Location;
 import io.minidote.state.View;
-import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -74,7 +76,8 @@ class ExpiryIndexTest {
             }
             assertThat(index.maps().upTo(time, KEYS.size()))
                     .containsExactlyInAnyOrderElementsOf(due(-1, time));
-            assertThat(index.hiddenBy(time)).containsExactlyInAnyOrderElementsOf(due(hidden, time));
+            assertThat(index.hiddenBy(ExpiryFront.at(time)))
+                    .containsExactlyInAnyOrderElementsOf(due(hidden, time));
         }
         KEYS.forEach(key -> update(key, new Operation.Reset()));
         assertThat(index.isEmpty()).isTrue();
@@ -96,6 +99,65 @@ class ExpiryIndexTest {
         assertThat(refuse(second, 50)).isEqualTo(KEYS.subList(0, 5));
     }
 
+    @Test
+    void countsAreRightAfterViewsThatTakeFewKeysWhileTheyChangeAndTheClockJumps() {
+        var random = new Random(1);
+        var buckets = bucketsWithOnePlace();
+        var now = 1;
+        var exact = 0;
+        for (var step = 0; step < 10_000; step++) {
+            var key = new Location(buckets.get(random.nextInt(2)), Bytes.of(random.nextInt(20)));
+            var string = new Field<>(Bytes.of(random.nextInt(2)), StringValue.TYPE);
+            var life = new Expiry.Operation.ExpireAt((now / 10 + random.nextInt(3)) * 10 + 1);
+            switch (random.nextInt(6)) {
+                case 0 -> update(key.expiry(), life);
+                case 1 -> update(key.expiry(), new Expiry.Operation.Reset());
+                case 2, 3 -> {
+                    var assign = new StringValue.Operation.Assign(Bytes.EMPTY);
+                    update(key, new Operation.Update(string.change(assign)));
+                    var field = new Field<>(string.key(), Expiry.TYPE);
+                    update(key, new Operation.Update(field.change(life)));
+                }
+                default -> {
+                    now = Math.max(1, now + (random.nextInt(50) == 0 ? -15 : random.nextInt(3)));
+                    var time = HybridTime.ofMillis(now);
+                    var view = state.view(VectorClock.EMPTY, VectorClock.EMPTY, time, 2);
+                    index.hide(state.counted(), state);
+                    for (var bucket : buckets) {
+                        var listed = new ArrayList<Bytes>();
+                        view.forEachKey(bucket, listed::add);
+                        var extra = view.bucket(bucket).count() - listed.size();
+                        assertThat(extra).isBetween(0, state.counted().isPaused() ? 20 : 0);
+                    }
+                    exact += state.counted().isPaused() ? 0 : 1;
+                }
+            }
+        }
+        assertThat(exact).isBetween(300, 3_000);
+    }
+
+    private static List<Bytes> bucketsWithOnePlace() {
+        var names = new HashMap<Long, Bytes>();
+        for (var random = new Random(1); ; ) {
+            var name = Bytes.of(random.nextLong());
+            var other = names.put(PersistentMap.place(name), name);
+            if (other != null) {
+                return List.of(name, other);
+            }
+        }
+    }
+
+    @Test
+    void deferredKeysAreResumedInParts() {
+        KEYS.forEach(key -> update(key.expiry(), new Expiry.Operation.ExpireAt(LATEST)));
+        KEYS.forEach(index.keys()::defer);
+
+        assertThat(index.keys().resume(8)).isTrue();
+        assertThat(index.keys().upTo(LATEST, 50)).hasSize(8);
+        assertThat(index.keys().resume(8)).isFalse();
+        assertThat(index.keys().upTo(LATEST, 50)).containsExactlyInAnyOrderElementsOf(KEYS);
+    }
+
     private List<Location> refuse(VectorClock stable, int most) {
         var offered = new ArrayList<Location>();
         index.leftovers().offerStable(stable, most, (location, _) -> !offered.add(location));
@@ -104,7 +166,7 @@ class ExpiryIndexTest {
 
     private void hide(long millis) {
         hidden = millis;
-        index.hide(HybridTime.at(Instant.ofEpochMilli(millis)), state);
+        index.hide(ExpiryFront.at(millis), state);
     }
 
     private List<Location> due(long after, long upTo) {

@@ -192,6 +192,7 @@ public final class Loop implements Runnable {
                 if (node.isClosing()
                         || node.failure().isPresent()
                         || node.incarnation().replica().hasStrongCalls()
+                        || node.incarnation().replica().hasExpiryBacklog()
                         || node.incarnation().replica().hasDeliverable()) {
                     break;
                 }

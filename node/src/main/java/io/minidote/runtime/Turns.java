@@ -260,7 +260,7 @@ final class Turns {
         backlogged = node.mailbox.backlogged();
         limit.endMail();
         perform(actions, limit);
-        wasInterrupted = limit.hasInterrupted();
+        wasInterrupted = limit.hasInterrupted() || node.incarnation().replica().hasExpiryBacklog();
         if (wasInterrupted) {
             node.mailbox.nudge();
         }

@@ -25,6 +25,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.ChangeListener;
+import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
@@ -324,7 +325,8 @@ public final class ReplicaContext {
                 stability.stable(),
                 state.expiryIndex().isEmpty() && hybridClock.last().compareTo(expiryTime()) < 0
                         ? hybridClock.last()
-                        : expiryTime());
+                        : expiryTime(),
+                hasBegun() ? ExpiryIndex.STEP : Integer.MAX_VALUE); // no client waits for the first
     }
 
     /// The whole state, up to the latest append.
