@@ -143,6 +143,9 @@ final class ExpiryCollector implements ExpiredKeys {
     /// The time of the latest view.
     private HybridTime shown = HybridTime.ZERO;
 
+    /// Whether that view has left expired keys unreported. A snapshot may have counted them since.
+    private boolean isBehind;
+
     ExpiryCollector(ReplicaContext context, Writer writer) {
         this.context = context;
         this.writer = writer;
@@ -506,7 +509,7 @@ final class ExpiryCollector implements ExpiredKeys {
 
     /// Whether more keys have expired than the views so far have counted and reported.
     boolean hasBacklog() {
-        return context.state.counted().isPaused();
+        return isBehind || context.state.counted().isPaused();
     }
 
     /// True if nothing expires within `soon`, and nothing expired can be removed.
@@ -526,7 +529,8 @@ final class ExpiryCollector implements ExpiredKeys {
 
     void made(View view) {
         shown = view.time();
-        var front = hasBacklog() ? context.state.counted() : ExpiryFront.at(shown.millis());
+        isBehind = context.state.counted().isPaused();
+        var front = isBehind ? context.state.counted() : ExpiryFront.at(shown.millis());
         context.keyChangeFeed.passes(shown, front);
         index().hide(front, context.state);
     }

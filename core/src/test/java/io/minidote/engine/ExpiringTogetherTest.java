@@ -142,6 +142,21 @@ class ExpiringTogetherTest {
         assertThat(a.notices.size()).isEqualTo(KEYS.size());
     }
 
+    @Test
+    void theLastKeysAreReportedAtOnceIfASnapshotHasCountedThem() {
+        var keys = KEYS.subList(0, STEP + STEP / 4);
+        write(Kind.KEY, keys, due);
+        a.step(new Input.Notify(true));
+        cluster.now = cluster.now.plusMillis(200);
+
+        a.step(new Input.Capture());
+        assertThat(a.replica.hasExpiryBacklog()).isTrue();
+        finish();
+
+        assertThat(count()).isZero();
+        assertThat(a.notices.size()).isEqualTo(keys.size());
+    }
+
     @ParameterizedTest
     @EnumSource
     void withoutAListenerAndWithAClockThatIsSetBackMeanwhile(Kind kind) {
