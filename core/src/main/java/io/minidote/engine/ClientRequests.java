@@ -423,7 +423,8 @@ final class ClientRequests {
 
     private void takeBackLapsed(String why) {
         for (var each : lapsed) {
-            if (each.get() instanceof Objects objects) {
+            var objects = each.get();
+            if (objects != null) {
                 objects.takeBack(why);
             }
         }
