@@ -1,11 +1,10 @@
 package io.minidote.races;
 
+import java.time.Duration;
 import java.util.Arrays;
-import org.jetbrains.kotlinx.lincheck.strategy.TimeoutFailure;
-import org.jetbrains.lincheck.Lincheck;
-import org.jetbrains.lincheck.LincheckAssertionError;
 import org.jetbrains.lincheck.datastructures.ManagedStrategyGuaranteeKt;
 import org.jetbrains.lincheck.datastructures.ModelCheckingOptions;
+import org.jetbrains.lincheck.datastructures.Operation;
 
 /// Ways in which a few threads may take turns, tried one after another, and the same at every run.
 /// `-Dminidote.races.rounds=100` tries more of them.
@@ -13,7 +12,9 @@ public final class Interleavings {
 
     private static final int ROUNDS = Integer.getInteger("minidote.races.rounds", 1);
 
-    private static final int ATTEMPTS = 3;
+    /// The first interleaving includes the rewriting of classes, which takes longer than Lincheck's
+    /// 30 seconds on a busy machine. Deadlocks and livelocks are found without a timeout.
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
 
     private Interleavings() {}
 
@@ -28,53 +29,55 @@ public final class Interleavings {
     /// else they come across is immutable, or belongs to one thread.
     public static void linearizable(Class<?> operations, Class<?>... shared) {
         var names = Arrays.stream(shared).map(Class::getName).toList();
-        var options =
-                new ModelCheckingOptions()
-                        .threads(2)
-                        .actorsPerThread(3)
-                        .actorsBefore(1)
-                        .actorsAfter(1)
-                        .iterations(4 * ROUNDS)
-                        .invocationsPerIteration(60)
-                        .addGuarantee(
-                                ManagedStrategyGuaranteeKt.forClasses(name ->
-                                                name.startsWith("io.minidote")
-                                                        && !names.contains(name)
-                                                        && !name.equals(operations.getName()))
-                                        .allMethods()
-                                        .ignore());
-        repeatAfterTimeout(() -> options.check(operations));
+        options()
+                .threads(2)
+                .actorsPerThread(3)
+                .actorsBefore(1)
+                .actorsAfter(1)
+                .iterations(4 * ROUNDS)
+                .invocationsPerIteration(60)
+                .addGuarantee(
+                        ManagedStrategyGuaranteeKt.forClasses(name ->
+                                        name.startsWith("io.minidote")
+                                                && !names.contains(name)
+                                                && !name.equals(operations.getName()))
+                                .allMethods()
+                                .ignore())
+                .check(operations);
     }
 
     /// Runs the same again and again. Where all threads wait for one another it has failed.
-    public static void each(Threads threads) {
-        Runnable once =
-                () -> {
-                    try {
-                        threads.run();
-                    } catch (InterruptedException nobodyDoes) {
-                        throw new IllegalStateException(nobodyDoes);
-                    }
-                };
-        repeatAfterTimeout(() -> Lincheck.runConcurrentTest(40 * ROUNDS, once));
+    public static synchronized void each(Threads threads) {
+        Running.threads = threads;
+        options()
+                .threads(1)
+                .actorsPerThread(1)
+                .actorsBefore(0)
+                .actorsAfter(0)
+                .iterations(1)
+                .invocationsPerIteration(40 * ROUNDS)
+                .minimizeFailedScenario(false)
+                .sequentialSpecification(Returning.class)
+                .check(Running.class);
     }
 
-    /// Lincheck allows an interleaving 30 seconds, and has no public setting for that time. The
-    /// first interleaving includes the rewriting of classes, which can take longer on a busy
-    /// machine. A further attempt runs in a warm JVM, and tries the same interleavings. Deadlocks,
-    /// livelocks and wrong results are other failures, and end the test at once.
-    private static void repeatAfterTimeout(Runnable check) {
-        for (var attempt = 1; attempt < ATTEMPTS; attempt++) {
-            try {
-                check.run();
-                return;
-            } catch (LincheckAssertionError failed) {
-                if (!(failed.getFailure$lincheck() instanceof TimeoutFailure)) {
-                    throw failed;
-                }
-                System.err.println("Lincheck has timed out in attempt " + attempt + ": " + failed);
-            }
+    /// Lincheck has no public setting for the timeout, and none at all in `runConcurrentTest`.
+    private static ModelCheckingOptions options() {
+        return new ModelCheckingOptions().invocationTimeout$lincheck(TIMEOUT.toMillis());
+    }
+
+    /// The only operation of [#each].
+    public static final class Running {
+        private static Threads threads = () -> {};
+
+        @Operation
+        public void run() throws InterruptedException {
+            threads.run();
         }
-        check.run();
+    }
+
+    /// The specification of [Running]: it throws nothing.
+    public static final class Returning {
+        public void run() {}
     }
 }
