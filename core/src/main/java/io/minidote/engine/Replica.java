@@ -30,6 +30,7 @@ import io.minidote.state.StablePoint;
 import io.minidote.transaction.Transaction;
 import io.minidote.watch.ViewChanges;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedSet;
@@ -245,6 +246,11 @@ public final class Replica {
     /// Whether the latest step has left expired keys for the next one, which should follow at once.
     public boolean hasExpiryBacklog() {
         return expiryCollector.hasBacklog();
+    }
+
+    /// The cluster's time of day at the latest tick.
+    public Instant timeOfDay() {
+        return context.machineClocks.now();
     }
 
     /// How far the cluster's time is ahead of the machine's clock; negative if it is behind.

@@ -97,6 +97,10 @@ public final class Archive {
     private volatile long snapshotBytes;
     private volatile long heldBack;
 
+    /// The cluster's time of day at the latest step. History ages by it, because this machine's
+    /// clock may be ahead.
+    private volatile Instant timeOfDay = Instant.EPOCH;
+
     // Only the thread of the loop knows the rest.
 
     private CompletableFuture<Void> saver = CompletableFuture.completedFuture(null);
@@ -559,6 +563,10 @@ public final class Archive {
 
     // --- pruning
 
+    void noteTime(Instant timeOfDay) {
+        this.timeOfDay = timeOfDay;
+    }
+
     void keep(Action.KeepLog log) {
         keptLog = log;
     }
@@ -581,7 +589,7 @@ public final class Archive {
                                     kept,
                                     incarnation.log()::bytesFrom,
                                     incarnation.marks().times(),
-                                    Instant.now());
+                                    timeOfDay);
             countSnapshots(incarnation);
             var atMost = incarnation.log().affordable(needed);
             var pruned = incarnation.log().prune(kept.during(keptLog), from, stable, atMost);

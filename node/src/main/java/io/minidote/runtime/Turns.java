@@ -328,6 +328,7 @@ final class Turns {
         node.recorder.record(inputs);
         var actions = node.incarnation().replica().step(inputs, limit);
         correction = node.incarnation().replica().correction();
+        node.archive.noteTime(node.incarnation().replica().timeOfDay());
         return actions;
     }
 
