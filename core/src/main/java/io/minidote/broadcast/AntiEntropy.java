@@ -487,6 +487,11 @@ public final class AntiEntropy {
         puller.pullElsewhere(origin, taken);
     }
 
+    /// Asks a peer out of its turn, because the others have pruned the missing transactions.
+    public void pullNow(ReplicaId from, ReplicaId origin, VectorClock taken) {
+        puller.pullNow(from, origin, taken);
+    }
+
     /// The log of `from` lacks the transactions of `origin` that are missing here.
     public void refused(ReplicaId from, ReplicaId origin) {
         puller.refused(from, origin);

@@ -217,6 +217,13 @@ final class Puller {
         }
     }
 
+    void pullNow(ReplicaId from, ReplicaId origin, VectorClock taken) {
+        var pull = pulling.get(origin);
+        if (isOn && (pull == null || !pull.from().equals(from))) {
+            pullFrom(from, origin, taken);
+        }
+    }
+
     VectorClock known() {
         if (known.isEmpty()) {
             known =

@@ -162,15 +162,20 @@ final class MergeHandler {
                 && !context.hasEnded;
     }
 
-    /// A peer's log no longer has the updates that are missing here. Its state has them. The state
-    /// of a held origin is not fetched: it contains the result of the bad update.
+    /// A peer's log no longer has the updates that are missing here. Its state has them, and so may
+    /// the log of the last donor. The state of a held origin is not fetched: it contains the result
+    /// of the bad update.
     void pruned(ReplicaId peer, PeerMessage.Pruned pruned) {
         context.antiEntropy().refused(peer, pruned.origin());
-        var taken = context.broadcast.taken().get(pruned.origin());
-        if (taken + 1 < pruned.wholeFrom()
-                && !context.stateFetcher.isKeptElsewhere(peer, pruned.origin(), taken)
-                && !pruned.origin().equals(context.self)
-                && mayFetch(peer)) {
+        var origin = pruned.origin();
+        var taken = context.broadcast.taken();
+        if (taken.get(origin) + 1 >= pruned.wholeFrom() || origin.equals(context.self)) {
+            return;
+        }
+        var donor = context.stateFetcher.donorWithLog(peer, origin, taken.get(origin));
+        if (donor.isPresent()) {
+            context.antiEntropy().pullNow(donor.get(), origin, taken);
+        } else if (mayFetch(peer)) {
             context.stateFetcher.begin(peer);
         }
     }

@@ -180,14 +180,13 @@ public final class StateFetcher {
 
     // --- the beginning
 
-    /// Whether the last donor can send the updates of `origin` that `peer` has pruned: it keeps
-    /// more of its log than other members.
-    public boolean isKeptElsewhere(ReplicaId peer, ReplicaId origin, long taken) {
-        return now.isBefore(logKeptUntil)
-                && lastDonor
-                        .filter(donor -> !donor.equals(peer) && transit.isHeard(donor.name()))
-                        .filter(donor -> context.reportedBy(donor).get(origin) > taken)
-                        .isPresent();
+    /// The last donor, if it can send the updates of `origin` that `peer` has pruned: it keeps more
+    /// of its log than other members.
+    public Optional<ReplicaId> donorWithLog(ReplicaId peer, ReplicaId origin, long taken) {
+        return lastDonor
+                .filter(_ -> now.isBefore(logKeptUntil))
+                .filter(donor -> !donor.equals(peer) && transit.isHeard(donor.name()))
+                .filter(donor -> context.reportedBy(donor).get(origin) > taken);
     }
 
     /// Begins to fetch the state of `donor`, unless another transfer is worth continuing.

@@ -3,6 +3,7 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
@@ -12,6 +13,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Status;
 import io.minidote.replica.Status.Transfer.Stage;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -238,6 +240,35 @@ class InterruptedTransferTest extends TransferScenario {
         passSeconds(1);
         third.prune();
         passSeconds(1);
+        assertFetched(size);
+    }
+
+    @Test
+    void thePrunedLogOfAThirdMemberSendsTheRequestToTheDonor() {
+        finish();
+        var third = cluster.machine(donor.id.name().equals("a") ? "b" : "a");
+        var asked = new ArrayList<String>();
+        cluster.fate =
+                message -> {
+                    if (message.content() instanceof PeerMessage.Pull) {
+                        asked.add(message.to());
+                    }
+                    return message.content() instanceof PeerMessage.Updates
+                                    && message.to().equals("c")
+                            ? List.of()
+                            : List.of(message);
+                };
+        third.update(increment(1));
+        cluster.pass(100);
+        cluster.pass(100);
+        assertThat(asked).doesNotContain(donor.id.name());
+
+        var pruned = new PeerMessage.Pruned(third.id, 1_000);
+        var id = third.view.membership().cluster();
+        receiver.step(new Input.Received(new Envelope(third.id, id, pruned)));
+        assertThat(asked).contains(donor.id.name());
+        cluster.fate = List::of;
+        passSeconds(3);
         assertFetched(size);
     }
 
