@@ -472,6 +472,11 @@ final class SimulatedNode {
         run.agenda.in(micros, this::start);
     }
 
+    /// Whether the time of [#stayDown] still lasts.
+    boolean isKeptDown() {
+        return !isUp() && run.agenda.micros() < downUntil;
+    }
+
     /// Archives the disk, and continues as a new replica on an empty one.
     void startOver() {
         run.tally.add(Count.STARTED_OVER);

@@ -125,7 +125,11 @@ final class StrongOperator {
                             Asker.NOBODY);
                 }
             }
-        } else if ((!awaitsMerge() && !awaitsDonor() && !onlyAwaitsDisk() && ++rounds == PATIENCE)
+        } else if ((!isMajorityKeptDown()
+                        && !awaitsMerge()
+                        && !awaitsDonor()
+                        && !onlyAwaitsDisk()
+                        && ++rounds == PATIENCE)
                 || needsRestart(node, members)) {
             node.published().strong().group().ifPresent(group -> run.tell(stuck(group, members)));
             rounds = 0;
@@ -136,6 +140,11 @@ final class StrongOperator {
                     .filter(each -> !answered.contains(each.self()))
                     .forEach(this::readNewest);
         }
+    }
+
+    /// [WrongClock] keeps all nodes but one down for seconds, also after the other faults.
+    private boolean isMajorityKeptDown() {
+        return 2 * nodes.stream().filter(SimulatedNode::isKeptDown).count() > nodes.size();
     }
 
     /// No link reports the cuts of a chain, so a member behind one seems to pause. A node then
