@@ -2,12 +2,18 @@ package io.minidote.doors.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.ByteWriter;
+import io.minidote.base.Bytes;
+import io.minidote.doors.redis.ingest.ItemCodec;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.options.ScriptOptions;
+import io.minidote.doors.redis.rdb.Item;
+import io.minidote.doors.redis.rdb.RedisPayload;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,6 +39,37 @@ class ScriptsTest {
             assertThat(b.ask("SCRIPT", "FLUSH")).isEqualTo("+OK");
             assertThat(b.ask("EVALSHA", sha, "0", "hi")).startsWith("-NOSCRIPT ");
         }
+    }
+
+    @Test
+    void aLibraryWithFlawsThatAReleaseHasAcceptedStillLoads() throws Exception {
+        var code =
+                Bytes.of(
+                        "#!lua name=k name=l\nredis.register_function{function_name = 'f',"
+                                + " callback = function() return 1 end, flags = 'no-writes', description = {}}");
+        var items = new ByteWriter();
+        ItemCodec.write(Item.library(code), items);
+        try (var door = open(Replicas.running("a").node("a"));
+                var client = new RespClient(door.address())) {
+            assertThat(client.ask(words("FUNCTION LOAD", code))).startsWith("-ERR");
+            assertThat(
+                            client.ask(
+                                    words(
+                                            "FUNCTION RESTORE",
+                                            RedisPayload.writeLibraries(List.of(code)))))
+                    .isEqualTo("+OK");
+            assertThat(client.ask("FCALL", "f", "0")).isEqualTo(":1");
+            assertThat(client.ask("FUNCTION", "LIST")).contains("\"f\"");
+            client.ask("FUNCTION", "FLUSH");
+            assertThat(client.ask(words("MINIDOTE.INGEST APPLY  next -1", items.toBytes())))
+                    .isEqualTo("[]");
+            assertThat(client.ask("FCALL", "f", "0")).isEqualTo(":1");
+        }
+    }
+
+    private static Bytes[] words(String first, Bytes last) {
+        return Stream.concat(Stream.of(first.split(" ")).map(Bytes::of), Stream.of(last))
+                .toArray(Bytes[]::new);
     }
 
     @Test

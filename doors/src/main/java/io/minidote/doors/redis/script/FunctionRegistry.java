@@ -10,13 +10,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// The functions that a library registers while it is loaded.
 final class FunctionRegistry {
 
-    private static final Set<String> ARGUMENTS =
-            Set.of("function_name", "callback", "flags", "description");
     private static final Set<String> FLAGS =
             Set.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
@@ -35,6 +34,13 @@ final class FunctionRegistry {
 
     /// Once the library is loaded, nothing registers any more.
     private boolean closed;
+
+    private Optional<String> flaw = Optional.empty();
+
+    /// The first error that releases up to 0.6 have overlooked. Their libraries must still load.
+    Optional<String> flaw() {
+        return flaw;
+    }
 
     Map<String, Function> close() {
         closed = true;
@@ -94,18 +100,14 @@ final class FunctionRegistry {
         }
     }
 
-    private static Function named(Arguments arguments) {
+    private Function named(Arguments arguments) {
         if (!(arguments.get(1) instanceof LuaTable table)) {
             throw wrong(
                     arguments,
                     "calling redis.register_function with a single argument is only applicable to Lua"
                             + " table (representing named arguments).");
         }
-        table.forEach((key, _) -> {
-            if (!(key instanceof LuaString name) || !ARGUMENTS.contains(name.toString())) {
-                throw wrong(arguments, "unknown argument given to redis.register_function");
-            }
-        });
+        table.forEach((key, value) -> check(arguments, key, value));
         if (!(table.get("function_name") instanceof LuaString name)) {
             throw wrong(arguments, "redis.register_function must get a function name argument");
         }
@@ -128,5 +130,49 @@ final class FunctionRegistry {
                 callback,
                 List.copyOf(flags),
                 description == Nil.NIL ? "" : description.toString());
+    }
+
+    private void check(Arguments arguments, Object key, Object value) {
+        if (!isText(key)) {
+            throw wrong(
+                    arguments,
+                    "named argument key given to redis.register_function is not a string");
+        }
+        switch (key.toString()) {
+            case "function_name" -> {
+                if (!(value instanceof LuaString)) {
+                    throw wrong(
+                            arguments,
+                            "function_name argument given to redis.register_function must be a string");
+                }
+            }
+            case "callback" -> {
+                if (!(value instanceof LuaFunction)) {
+                    throw wrong(
+                            arguments,
+                            "callback argument given to redis.register_function must be a function");
+                }
+            }
+            case "description" ->
+                    expect(
+                            isText(value),
+                            "description argument given to redis.register_function must be a string");
+            case "flags" ->
+                    expect(
+                            value instanceof LuaTable,
+                            "flags argument to redis.register_function must be a table representing function flags");
+            default -> throw wrong(arguments, "unknown argument given to redis.register_function");
+        }
+    }
+
+    private void expect(boolean isRight, String otherwise) {
+        if (!isRight && flaw.isEmpty()) {
+            flaw = Optional.of("Error registering functions: ERR " + otherwise);
+        }
+    }
+
+    /// Lua takes a number for a string.
+    private static boolean isText(Object value) {
+        return value instanceof LuaString || value instanceof Number;
     }
 }

@@ -108,7 +108,8 @@ public final class Functions {
         if (request.size() > 3 && !replace) {
             return Answer.error("Unknown option given: " + request.word(2).text());
         }
-        return load(writing, request, request.word(request.size() - 1), replace);
+        var isNew = !writing.conditions().isLoad();
+        return load(writing, request, request.word(request.size() - 1), replace, isNew);
     }
 
     private static Answer restore(Writing writing, Request request) {
@@ -131,7 +132,7 @@ public final class Functions {
             removeAll(writing);
         }
         for (var code : libraries.get()) {
-            if (load(writing, request, code, policy.equals("REPLACE"))
+            if (load(writing, request, code, policy.equals("REPLACE"), false)
                     instanceof Answer.Failure failure) {
                 return failure;
             }
@@ -139,12 +140,18 @@ public final class Functions {
         return Answer.OK;
     }
 
-    private static Answer load(Writing writing, Request request, Bytes code, boolean replace) {
+    /// @param isNew false for the library of a dump or an import, which an earlier release may have
+    ///   accepted with a flaw
+    private static Answer load(
+            Writing writing, Request request, Bytes code, boolean replace, boolean isNew) {
         Library library;
         try {
             library = Library.examine(code, ScriptContext.of(request));
         } catch (Unloadable why) {
             return why.answer();
+        }
+        if (isNew && library.flaw().isPresent()) {
+            return Answer.error(library.flaw().get());
         }
         var context = ReadContext.of(writing);
         if (!replace && FunctionLibraries.code(context, library.name()).isPresent()) {

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /// A library of functions after its top level has run.
-record Library(String name, Map<String, FunctionRegistry.Function> functions) {
+///
+/// @param flaw an error that only keeps a client from loading it anew: see [FunctionRegistry#flaw]
+record Library(
+        String name, Map<String, FunctionRegistry.Function> functions, Optional<String> flaw) {
 
     static final String ENGINE = "LUA";
 
@@ -69,7 +72,14 @@ record Library(String name, Map<String, FunctionRegistry.Function> functions) {
         if (functions.isEmpty()) {
             throw new Unloadable("No functions registered");
         }
-        return new Library(name, functions);
+        var hasSeveralNames = Shebang.words(code).orElseThrow().size() > 2;
+        return new Library(
+                name,
+                functions,
+                hasSeveralNames
+                        ? Optional.of(
+                                "Invalid metadata value, name argument was given multiple times")
+                        : host.registry.flaw());
     }
 
     /// The function with a name, in any case of its letters.
