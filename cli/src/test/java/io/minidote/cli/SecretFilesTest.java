@@ -3,7 +3,11 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.minidote.cli.server.Server;
+import io.minidote.client.PasswordFile;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.link.tls.Tls;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
 
 /// Files with passwords, certificates and keys, as editors and shells save them.
 @Tag("slow")
@@ -117,5 +122,32 @@ class SecretFilesTest {
             assertThatThrownBy(() -> DoorSecurity.of(configuration))
                     .hasMessageContainingAll("redis.password-file", file, each.getValue());
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"s3cret ", "\ts3cret", " s3cret ", "s3cret\u00a0", "s3cret\u200b"})
+    void spaceAroundAPasswordCountsAndIsReportedOnce(String password) throws IOException {
+        var atNode = save("node", password + "\r\n", "UTF-8");
+        var atCommand = save("command", password, "UTF-8");
+        var settings = Map.of("redis.password-file", atNode.toString());
+        var logger = (Logger) LoggerFactory.getLogger(PasswordLine.class);
+        var log = new ListAppender<ILoggingEvent>();
+        log.start();
+        logger.addAppender(log);
+        try {
+            DoorSecurity.of(Configuration.load(folder, Optional.empty(), Map.of(), settings))
+                    .close();
+            assertThat(PasswordLine.read(atNode)).isEqualTo(password);
+            assertThat(PasswordFile.demand("--password-file", atCommand)).isEqualTo(password);
+            PasswordLine.read(save("right", "s3 cret\r\n \n", "UTF-8"));
+        } finally {
+            logger.detachAppender(log);
+        }
+        assertThat(log.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .allMatch(line -> line.contains("white space") && !line.contains("s3cret"))
+                .satisfiesExactly(
+                        line -> assertThat(line).contains(atNode.toString()),
+                        line -> assertThat(line).contains(atCommand.toString()));
     }
 }

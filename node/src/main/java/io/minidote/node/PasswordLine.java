@@ -4,14 +4,21 @@ import io.minidote.base.SavedText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.LoggerFactory;
 
 /// Reads a password from the first line of a file.
 public final class PasswordLine {
 
     private static final int LONGEST_PASSWORD = 4096;
 
+    /// The files whose white space has been reported. A node reads them again and again.
+    private static final Set<Path> WARNED = ConcurrentHashMap.newKeySet();
+
     private PasswordLine() {}
 
+    /// White space around the password is a part of it, and causes a warning.
     public static String read(Path file) throws IOException {
         if (!Files.exists(file)) {
             throw new IOException("there is no such file");
@@ -35,7 +42,30 @@ public final class PasswordLine {
             if (line.contains("\uFFFD") || text.contains("\0")) {
                 throw new IOException("its first line is no text in UTF-8; save the file as UTF-8");
             }
+            warnOfSpace(file, line);
             return line;
         }
+    }
+
+    private static void warnOfSpace(Path file, String password) {
+        var begins = isSpace(password.charAt(0));
+        var ends = isSpace(password.charAt(password.length() - 1));
+        if (!begins && !ends) {
+            WARNED.remove(file);
+        } else if (WARNED.add(file)) {
+            // Most commands never start the logging.
+            LoggerFactory.getLogger(PasswordLine.class)
+                    .warn(
+                            "the password in {} {} with white space, which counts as a part of it; remove it, unless that is intended",
+                            file,
+                            begins && ends ? "begins and ends" : begins ? "begins" : "ends");
+        }
+    }
+
+    /// Includes the spaces without a break or a width, which come with text from a web page.
+    private static boolean isSpace(char letter) {
+        return Character.isWhitespace(letter)
+                || Character.isSpaceChar(letter)
+                || Character.getType(letter) == Character.FORMAT;
     }
 }
