@@ -6,6 +6,10 @@
 #         --from-file=secrets/ca.pem --from-literal=password="$(head -c 18 /dev/urandom | base64)"
 #     kubectl apply --filename deploy/kubernetes/minidote.yaml
 #
+# A change of the pods, such as a new image, takes effect with:
+#
+#     bash deploy/kubernetes/rollout.sh minidote
+#
 # Each pod mounts only its own key. Such mounts do not follow the secret: restart the pods after changing it. Add the
 # certificate of a further replica before scaling up.
 #
@@ -38,6 +42,7 @@ kind: PodDisruptionBudget
 metadata: { name: minidote }
 spec:
   maxUnavailable: 1
+  unhealthyPodEvictionPolicy: AlwaysAllow # a pod that is down can be replaced, even if all are
   selector: { matchLabels: { app: minidote } }
 ---
 apiVersion: apps/v1
@@ -47,6 +52,8 @@ spec:
   serviceName: minidote-peers
   replicas: 3
   podManagementPolicy: Parallel # the first waits for the others
+  # With Parallel, a RollingUpdate replaces a pod while another is down, and ignores the budget. rollout.sh does not.
+  updateStrategy: { type: OnDelete, rollingUpdate: null }
   selector: { matchLabels: { app: minidote } }
   template:
     metadata: { labels: { app: minidote } }

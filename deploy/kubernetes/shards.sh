@@ -10,7 +10,9 @@
 #         --from-file=secrets/ca.pem --from-literal=password="$(head -c 18 /dev/urandom | base64)"
 #     bash deploy/kubernetes/shards.sh 3 | kubectl apply --filename -
 #
-# Cluster clients connect to minidote-s1:6379. N is fixed once the shards have started.
+# Cluster clients connect to minidote-s1:6379. N is fixed once the shards have started. After a change of the pods:
+#
+#     bash deploy/kubernetes/rollout.sh minidote-s{1..3}
 
 set -eu -o pipefail
 

@@ -179,6 +179,17 @@ class DeploymentTest {
                     .isEqualTo(at(set, "spec", "template", "metadata", "labels"));
         }
         assertThat(kinds).containsKey("Service " + at(set, "spec", "serviceName"));
+        // The nodes wait for each other at a start, and only evictions respect the budget.
+        assertThat(DeploymentTest.<String>at(set, "spec", "podManagementPolicy"))
+                .isEqualTo("Parallel");
+        assertThat(DeploymentTest.<Map<String, Object>>at(set, "spec", "updateStrategy"))
+                .containsEntry("type", "OnDelete")
+                .containsEntry("rollingUpdate", null);
+        assertThat(
+                        DeploymentTest.<Map<String, Object>>at(
+                                kinds.get("PodDisruptionBudget " + name), "spec"))
+                .containsEntry("maxUnavailable", 1)
+                .containsEntry("selector", at(set, "spec", "selector"));
         var pod = at(set, "spec", "template", "spec");
         assertThat(
                         DeploymentTest.<Object>at(
