@@ -70,6 +70,14 @@ class SystemdTest {
                 .contains("Type=notify", "TimeoutStartSec=infinity");
     }
 
+    /// A target waits for each unit that it wants, unless that has no default dependencies.
+    @Test
+    void theBootDoesNotWaitForTheUnitButTheShutdownDoes() throws IOException {
+        assertThat(Files.readAllLines(Path.of("../deploy/systemd/minidote.service")))
+                .contains("DefaultDependencies=no", "After=sysinit.target basic.target")
+                .contains("Conflicts=shutdown.target", "Before=shutdown.target");
+    }
+
     /// @return the file with the node's messages
     private Path start(String name, String socket, int port, String nodes) throws IOException {
         var messages = folder.resolve(name + ".messages");
