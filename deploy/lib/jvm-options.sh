@@ -1,4 +1,4 @@
-# Reads conf/jvm.options. Sourced by bin/minidote.
+# Reads conf/jvm.options and conf/local.options. Sourced by bin/minidote.
 
 # Sets `lines` to those of the file $1, which may have any line ends, in UTF-8 or UTF-16.
 read_lines() {
@@ -92,4 +92,55 @@ read_jvm_options() {
                 ;;
         esac
     done
+}
+
+# Sets `original` to the file in the folder $2 of which the file $1 is an edited copy, or to nothing.
+# Up to 0.6 the Debian package had its tuning in the operator's file. All those versions begin with options of Netty.
+find_original() {
+    local every='25 node tool G1 Linux few-compilers huge-pages' own file option shared most=10
+    original=
+    read_jvm_options "$1" "$every"
+    own=" ${tuning[*]:-} "
+    [[ $own == *' -Dio.netty.'* ]] || return 0
+    for file in "$2"/*.options; do
+        read_jvm_options "$file" "$every"
+        shared=0
+        for option in ${tuning[@]+"${tuning[@]}"}; do
+            [[ $own != *" $option "* ]] || shared=$((shared + 1))
+        done
+        if ((shared > most)); then
+            most=$shared original=$file
+        fi
+    done
+}
+
+# Sets `name` to that of the option $1, without its value.
+name_of() {
+    name=${1#-XX:}
+    name=${name#[+-]}
+    name=${name%%=*}
+}
+
+# Sets `tuning` to the options of the release, followed by the operator's. Of an edited copy only the edits count:
+# added and changed options apply, and removed ones stay off. Options that unlock others always stay.
+# $1: the release's file. $2: the operator's file. $3: its original, if any. $4: the conditions that hold.
+merge_jvm_options() {
+    local own former option name removed=' ' added=() kept=()
+    read_jvm_options "$2" "$4"
+    own=(${tuning[@]+"${tuning[@]}"})
+    read_jvm_options "$3" "$4"
+    former=" ${tuning[*]:-} "
+    for option in ${tuning[@]+"${tuning[@]}"}; do
+        name_of "$option"
+        [[ $name == Unlock* || " ${own[*]:-} " == *" $option "* ]] || removed+="$name "
+    done
+    for option in ${own[@]+"${own[@]}"}; do
+        [[ $option != -XX:+Unlock* && $former == *" $option "* ]] || added+=("$option")
+    done
+    read_jvm_options "$1" "$4"
+    for option in ${tuning[@]+"${tuning[@]}"}; do
+        name_of "$option"
+        [[ $removed == *" $name "* ]] || kept+=("$option")
+    done
+    tuning=(${kept[@]+"${kept[@]}"} ${added[@]+"${added[@]}"})
 }

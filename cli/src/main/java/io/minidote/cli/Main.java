@@ -10,6 +10,7 @@ import io.minidote.migration.backup.BackupCommand;
 import io.minidote.migration.backup.RestoreCommand;
 import io.minidote.migration.exporting.ExportCommand;
 import io.minidote.migration.importing.ImportCommand;
+import io.minidote.node.PathText;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -17,7 +18,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +37,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.Spec;
+import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /// The `minidote` command. A subcommand is a `Callable<Integer>` that returns the number of an
@@ -105,11 +109,13 @@ public final class Main implements Runnable, Environment {
     public static int run(
             Map<String, String> environment, PrintWriter out, PrintWriter err, String... args) {
         var main = new Main(environment, Logins.in(args));
-        var serve = Serve.parse(args);
         try {
+            var serve = Serve.parse(args);
             return serve.isPresent()
                     ? main.serve(serve.get(), out, err)
                     : main.execute(out, err, args);
+        } catch (InvalidPathException wrong) {
+            return main.failed(wrong, err);
         } catch (NoClassDefFoundError lacking) {
             return main.failed(lacksTool(args).orElseThrow(() -> lacking), err);
         }
@@ -133,6 +139,7 @@ public final class Main implements Runnable, Environment {
         }
         line.setOut(out)
                 .setErr(err)
+                .registerConverter(Path.class, Main::path)
                 .setParameterExceptionHandler(this::misused)
                 .setExecutionExceptionHandler((e, command, _) -> failed(e, command.getErr()));
         // Options such as --json and --timeout are passed on to the node.
@@ -143,6 +150,18 @@ public final class Main implements Runnable, Environment {
                 .exitCodeListHeading("%nExit codes:%n")
                 .exitCodeList(ExitCode.list());
         return line.execute(args);
+    }
+
+    private static Path path(String text) {
+        try {
+            return Path.of(text);
+        } catch (InvalidPathException wrong) {
+            throw new TypeConversionException(noPath(wrong));
+        }
+    }
+
+    private static String noPath(InvalidPathException wrong) {
+        return "'%s' is no path: %s".formatted(wrong.getInput(), PathText.why(wrong));
     }
 
     /// Adds the command that is named first. All of them if there is none: reading their
@@ -216,6 +235,9 @@ public final class Main implements Runnable, Environment {
         if (e instanceof CommandFailed failure) {
             err.println("minidote: " + logins.removeFrom(String.valueOf(failure.getMessage())));
             exitCode = failure.exitCode();
+        } else if (e instanceof InvalidPathException wrong) {
+            err.println("minidote: " + withoutLogin(noPath(wrong)));
+            exitCode = ExitCode.USAGE;
         } else if (e instanceof FileSystemException file) {
             err.println("minidote: " + logins.removeFrom(why(file)));
         } else {

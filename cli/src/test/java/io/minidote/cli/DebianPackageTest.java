@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.programs.Child;
 import io.minidote.programs.Program;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,23 +16,30 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// The maintainer scripts of the Debian package, run by dpkg in a folder that stands for the root
-/// of a machine without systemd. The package has no program: `deploy/deb/build` takes minutes.
+/// The settings, launcher and maintainer scripts of the Debian package, installed by dpkg without a
+/// terminal in a folder that stands for the root of a machine without systemd. The package has no
+/// program: `deploy/deb/build` takes minutes.
 @Tag("slow")
 class DebianPackageTest {
 
     private static final Path SCRIPTS = Path.of("..", "deploy", "deb");
-    private static final List<String> MAINTAINER_SCRIPTS = List.of("postinst", "prerm", "postrm");
 
     /// Commands that would change the users of the machine that runs this test.
     private static final List<String> ABOUT_USERS =
             List.of("adduser", "deluser", "getent", "chown", "deb-systemd-helper");
 
+    /// Gives a package other tuning than the former releases have.
+    private static final String TUNING =
+            "printf '%s\\n' '[G1]' -XX:MaxGCPauseMillis=77 -XX:SurvivorRatio=5 [] -XX:TrimNativeHeapInterval=5 -Dnew >conf/jvm.options";
+
     @TempDir private Path folder;
 
     private Path root;
     private Path config;
+    private Path options;
     private Path data;
 
     @BeforeEach
@@ -39,6 +47,7 @@ class DebianPackageTest {
         Program.DPKG.require();
         root = folder.resolve("root");
         config = root.resolve("etc/minidote/minidote.toml");
+        options = root.resolve("etc/minidote/jvm.options");
         data = root.resolve("var/lib/minidote/log");
         for (var name : List.of("info", "updates")) {
             Files.createDirectories(root.resolve("var/lib/dpkg").resolve(name));
@@ -54,16 +63,40 @@ class DebianPackageTest {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
+    /// A package of these sources, whose Java only prints its arguments.
+    ///
+    /// @param changes commands that change its files in `/usr/lib/minidote`
+    private String build(String version, String changes) throws Exception {
+        return pack(
+                version,
+                """
+                "$DEPLOY/deb/lay-out" .; cd usr/lib/minidote; cp -r "$DEPLOY"/{bin,lib} .
+                mkdir -p runtime/bin; echo JAVA_VERSION=25 >runtime/release
+                printf '#!/bin/sh\\necho "$@"' >runtime/bin/java; chmod +x runtime/bin/java
+                """
+                        + changes);
+    }
+
+    /// The files that 0.5 and 0.6 have in `/etc`.
+    private String buildFormer(String release) throws Exception {
+        return pack(
+                "0.1.0~snapshot",
+                """
+                mkdir -p DEBIAN etc/minidote usr/lib/minidote/conf
+                cp "$DEPLOY/deb/former/%s.options" etc/minidote/jvm.options
+                echo '# former' >etc/minidote/minidote.toml
+                ln -s ../../../../etc/minidote/jvm.options usr/lib/minidote/conf
+                printf '/etc/minidote/%%s\\n' minidote.toml jvm.options >DEBIAN/conffiles
+                """
+                        .formatted(release));
+    }
+
     /// @return the package's file
-    private String build(String version, String settings) throws Exception {
-        var stage = folder.resolve("stage-" + version);
-        var control = Files.createDirectories(stage.resolve("DEBIAN"));
-        for (var script : MAINTAINER_SCRIPTS) {
-            executable(Files.copy(SCRIPTS.resolve(script), control.resolve(script)));
-        }
-        Files.writeString(control.resolve("conffiles"), "/etc/minidote/minidote.toml\n");
+    private String pack(String version, String commands) throws Exception {
+        var stage = Files.createDirectory(folder.resolve("stage-" + version));
+        new Shell(stage).run("set -e; umask 022; " + commands);
         Files.writeString(
-                control.resolve("control"),
+                stage.resolve("DEBIAN/control"),
                 """
                 Package: minidote
                 Version: %s
@@ -72,21 +105,35 @@ class DebianPackageTest {
                 Description: scripts alone
                 """
                         .formatted(version));
-        Files.createDirectories(stage.resolve("etc/minidote"));
-        Files.writeString(stage.resolve("etc/minidote/minidote.toml"), settings);
         var file = folder.resolve(version + ".deb").toString();
         run("dpkg-deb", "-Znone", "--build", stage.toString(), file);
         return file;
     }
 
-    /// Runs dpkg on the folder, as an upgrade without questions does.
+    /// The options of the JVM of a node.
+    private List<String> launch() throws Exception {
+        var home = root.resolve("usr/lib/minidote");
+        return List.of(
+                Child.of(home.resolve("bin/minidote").toString(), "serve")
+                        .with(
+                                Map.of(
+                                        "MINIDOTE_JAVA_HOME",
+                                        home.resolve("runtime").toString(),
+                                        "MINIDOTE_JAVA_OPTS",
+                                        "-XX:ActiveProcessorCount=2 -XX:MaxRAM=4g"))
+                        .expect(0)
+                        .strip()
+                        .split(" "));
+    }
+
+    /// Runs dpkg on the folder. It fails at a question.
     private String dpkg(String... words) throws Exception {
         var command =
                 new ArrayList<>(
                         List.of(
                                 "dpkg",
                                 "--root=" + root,
-                                "--force-not-root,script-chrootless,confdef,confold",
+                                "--force-not-root,script-chrootless",
                                 "--log=" + folder.resolve("log")));
         command.addAll(List.of(words));
         return run(command.toArray(String[]::new));
@@ -100,13 +147,15 @@ class DebianPackageTest {
 
     @Test
     void anUpgradeKeepsDataAndSettings() throws Exception {
-        assertThat(dpkg("--install", build("1", "# first")))
+        assertThat(dpkg("--install", build("1", "")))
                 .contains("so Minidote was not started", "minidote serve");
+        assertThat(config).hasSameTextualContentAs(SCRIPTS.resolve("../conf/minidote.toml"));
         Files.writeString(data, "data");
         Files.writeString(config, "edited");
         Files.setPosixFilePermissions(config, PosixFilePermissions.fromString("rw-rw----"));
 
-        assertThat(dpkg("--install", build("2", "# second"))).contains("start Minidote again");
+        assertThat(dpkg("--install", build("2", "echo '# new' >>conf/minidote.toml")))
+                .contains("start Minidote again");
         assertThat(data).hasContent("data");
         assertThat(config).hasContent("edited");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(config)))
@@ -120,11 +169,67 @@ class DebianPackageTest {
         assertThat(config.getParent()).doesNotExist();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"0.5", "0.6"})
+    void uneditedTuningOfAFormerReleaseIsReplaced(String release) throws Exception {
+        var former = buildFormer(release);
+        dpkg("--install", former);
+        Files.writeString(config, "edited");
+        dpkg("--install", build("1", TUNING));
+        assertThat(config).hasContent("edited");
+        assertThat(options).doesNotExist();
+        assertThat(launch())
+                .contains("-XX:MaxGCPauseMillis=77")
+                .doesNotContain("-XX:MaxGCPauseMillis=100");
+
+        dpkg("--install", former);
+        assertThat(config).hasContent("edited");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.5", "0.6"})
+    void onlyTheEditsOfFormerTuningKeepTheirEffect(String release) throws Exception {
+        var former = buildFormer(release);
+        dpkg("--install", former);
+        var edited =
+                Files.readString(options)
+                                .replace("SurvivorRatio=4", "SurvivorRatio=6")
+                                .replace("-XX:TrimNative", "# -XX:TrimNative")
+                                .replace("\n", "\r\n")
+                        + "[node]\n-Xss3m\n[tool]\n-Xss4m\n";
+        Files.writeString(options, edited);
+        for (var version : List.of("1", "2")) {
+            dpkg("--install", build(version, TUNING));
+            assertThat(launch())
+                    .contains("-XX:SurvivorRatio=6", "-Xss3m", "-XX:MaxGCPauseMillis=77", "-Dnew")
+                    .doesNotContain("-XX:SurvivorRatio=5", "-Xss4m", "-XX:MaxGCPauseMillis=100")
+                    .noneMatch(option -> option.matches(".*(TrimNative|InlineSmallCode).*"));
+        }
+
+        dpkg("--install", former);
+        assertThat(options).hasBinaryContent(edited.getBytes(StandardCharsets.UTF_8));
+        dpkg("--purge", "minidote");
+        assertThat(options).doesNotExist();
+    }
+
+    @Test
+    void ownOptionsFollowThoseOfThePackage() throws Exception {
+        dpkg("--install", build("1", TUNING));
+        Files.writeString(options, "-XX:MaxGCPauseMillis=100\n");
+        assertThat(launch())
+                .containsSubsequence(
+                        "-XX:MaxGCPauseMillis=77", "-Dnew", "-XX:MaxGCPauseMillis=100");
+        Files.writeString(options, "-XX:+UseZGC\n");
+        assertThat(launch())
+                .contains("-Dnew", "-XX:+UseZGC")
+                .doesNotContain("-XX:MaxGCPauseMillis=77");
+    }
+
     @Test
     void anUpgradeSucceedsWithoutTheSettingsFile() throws Exception {
-        dpkg("--install", build("1", "# first"));
+        dpkg("--install", build("1", ""));
         Files.delete(config);
-        dpkg("--install", build("2", "# first"));
+        dpkg("--install", build("2", ""));
         assertThat(config).doesNotExist();
     }
 
@@ -134,7 +239,7 @@ class DebianPackageTest {
         var disk = Files.createDirectory(folder.resolve("disk"));
         Files.createDirectories(data.getParent().getParent());
         Files.createSymbolicLink(data.getParent(), disk);
-        dpkg("--install", build("1", "# first"));
+        dpkg("--install", build("1", ""));
         Files.writeString(data, "data");
         dpkg("--purge", "minidote");
         assertThat(disk).isEmptyDirectory();

@@ -7,7 +7,6 @@ import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import io.minidote.state.KeyPrefix;
 import io.minidote.state.StrongRule;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -289,11 +288,7 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
 
     private static Path parsePath(String text) {
         require(!text.isBlank());
-        try {
-            return Path.of(text);
-        } catch (InvalidPathException wrong) {
-            throw new IllegalArgumentException(wrong);
-        }
+        return PathText.parse(text);
     }
 
     private static boolean parseSwitch(String text) {
