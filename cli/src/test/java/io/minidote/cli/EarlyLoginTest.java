@@ -164,8 +164,16 @@ class EarlyLoginTest {
             early.run("AUTH own;MINIDOTE.ADMIN STATUS;MINIDOTE.ADMIN members");
             for (var word :
                     List.of(
-                            "lost", "digest", "save", "expel", "forget", "rebuild", "leave",
-                            "strong")) {
+                            "lost",
+                            "digest",
+                            "save",
+                            "expel",
+                            "forget",
+                            "rebuild",
+                            "leave",
+                            "strong",
+                            "hold-level",
+                            "release-level")) {
                 assertThat(early.connection().call("MINIDOTE.ADMIN", word).failsWith("LOADING"))
                         .as(word)
                         .isTrue();

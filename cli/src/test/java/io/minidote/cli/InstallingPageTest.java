@@ -211,8 +211,8 @@ class InstallingPageTest {
     }
 
     /// The blocks of commands between a heading and the next one.
-    private static List<String> blocks(String name, String heading) throws IOException {
-        var page = Files.readString(Path.of("../docs/" + name + ".md"));
+    static List<String> blocks(String name, String heading) throws IOException {
+        var page = Files.readString(Path.of("../docs/" + name + ".md")) + "\n#";
         var start = page.indexOf("\n" + heading + "\n");
         return Pattern.compile("(?m)(^ {4}.*\n)+")
                 .matcher(page.substring(start, page.indexOf("\n#", start + 1)))

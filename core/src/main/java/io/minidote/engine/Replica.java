@@ -450,6 +450,13 @@ public final class Replica {
             case Input.Forget forget -> removalHandler.forget(forget);
             case Input.Leave(var id, var deadline) -> leaveHandler.leave(id, deadline, false);
             case Input.Rebuild request -> leaveHandler.rebuild(request, comparisonHandler.donors());
+            case Input.WantLevelHold() -> upgradeHandler.wantHold();
+            case Input.ChangeLevelHold(var id, var holds) ->
+                    context.reply(
+                            id,
+                            upgradeHandler
+                                    .changeHold(holds)
+                                    .orElseGet(() -> new Response.Inspected(status())));
             case Input.Verify(var id) -> comparisonHandler.verify(id);
             case Input.Compare(var settings) -> comparisonHandler.configure(settings);
             case Input.Hashed(var result) -> comparisonHandler.hashed(result);

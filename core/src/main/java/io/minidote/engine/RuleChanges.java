@@ -90,7 +90,10 @@ final class RuleChanges {
                         .toList();
         var obstacle = "this node to serve writes";
         if (!earlier.isEmpty()) {
-            obstacle = "all members to announce a release with strong keys";
+            obstacle =
+                    upgrade.hold().prevents(Capability.STRONG_KEYS.level())
+                            ? "the held format level to be released"
+                            : "all members to announce a release with strong keys";
         } else if (isFull()) {
             obstacle = "room among the %d patterns of the cluster".formatted(Rules.MOST);
         }

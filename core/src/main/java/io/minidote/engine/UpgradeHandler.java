@@ -7,7 +7,9 @@ import io.minidote.engine.write.Writer;
 import io.minidote.membership.MemberSites;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
+import io.minidote.replica.Response;
 import java.util.LinkedHashMap;
+import java.util.Optional;
 import java.util.SequencedMap;
 
 /// Announces to the members what this replica accepts, and what a joining one accepts: see
@@ -23,6 +25,9 @@ final class UpgradeHandler {
 
     /// The level and the limit of the latest replicas that are about to join.
     private final SequencedMap<ReplicaId, PeerMessage.Accepts> accepting = new LinkedHashMap<>();
+
+    /// Whether the level must be held before this replica announces anything.
+    private boolean wantsHold;
 
     UpgradeHandler(ReplicaContext context, Writer writer) {
         this.context = context;
@@ -71,8 +76,50 @@ final class UpgradeHandler {
         accepting.remove(replica);
     }
 
-    /// Announces what this replica accepts, as soon as the members lack that.
+    void wantHold() {
+        wantsHold = true;
+    }
+
+    /// Holds the format level, or releases it. A level that a member requires can't be prevented.
+    ///
+    /// @return the reason if it was refused
+    Optional<Response> changeHold(boolean holds) {
+        if (!isActive()) {
+            return Optional.of(new Response.Loading(context.progress()));
+        }
+        var upgrade = context.state.upgrade();
+        var hold = upgrade.hold();
+        // A hold is written even if there is one: that may have been released elsewhere.
+        return holds
+                ? writer.issue(hold.hold(upgrade.requiredToJoin()))
+                : hold.isHeld() ? writer.issue(hold.release()) : Optional.empty();
+    }
+
+    /// Announces what this replica accepts, as soon as the members lack that. A wanted hold comes
+    /// first, so every member that sees the announcement has the hold.
     void announce() {
+        if (wantsHold && hasJustFounded()) {
+            announceLevel(); // a new cluster has no earlier release to go back to
+        }
+        wantsHold = wantsHold && !(isActive() && changeHold(true).isEmpty());
+        if (!wantsHold) {
+            announceLevel();
+        }
+    }
+
+    private boolean hasJustFounded() {
+        return context.membership().members().size() == 1
+                && context.delivered().replicas().size() == 1
+                && context.delivered().get(context.self) == 1;
+    }
+
+    private boolean isActive() {
+        return context.serves()
+                && context.membership().remains(context.self)
+                && context.leave.isEmpty();
+    }
+
+    private void announceLevel() {
         var upgrade = context.state.upgrade();
         var largest = context.settings.limits().transactionBytes();
         var isKnown = upgrade.largest().getOrDefault(context.self, 0) == largest;
@@ -84,7 +131,7 @@ final class UpgradeHandler {
                 || context.leave.isPresent()) {
             return;
         }
-        var common = release.level();
+        var common = upgrade.hold().limit(release.level());
         for (var member : upgrade.members()) {
             if (!member.equals(context.self)) {
                 common = Math.min(common, upgrade.acceptedBy(member));
@@ -98,10 +145,7 @@ final class UpgradeHandler {
     /// Announces the site of this replica, if the members know another one.
     void announceSite() {
         var site = context.copies.rule().site();
-        if (!site.equals(context.state.upgrade().sites().of(context.self))
-                && context.serves()
-                && context.membership().remains(context.self)
-                && context.leave.isEmpty()) {
+        if (!site.equals(context.state.upgrade().sites().of(context.self)) && isActive()) {
             var before = context.state.get(Upgrade.key(context.self));
             var _ = writer.issue(MemberSites.announcement(context.self, before, site));
         }

@@ -326,7 +326,7 @@ public final class TransactionBuilder implements Writing {
     <S extends Crdt<S, O, E>, O, E> Prepared<E> delete(
             OpenKey key, DataType<S, O, E> deletions, O operation) {
         if (!isUpgraded()) {
-            return Prepared.refused(NOT_UPGRADED);
+            return Prepared.refused(levelRefusal(NOT_UPGRADED));
         }
         rules.keepLife();
         var prepared = keys.change(key, deletions, operation);

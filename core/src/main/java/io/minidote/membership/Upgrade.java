@@ -38,6 +38,8 @@ import java.util.function.Function;
 /// A replica that joins is announced by the member that lets it in, before its join. So it refuses
 /// what that member refuses, and a complete upgrade stays complete.
 ///
+/// An operator can stop the second step with a [LevelHold].
+///
 /// Members may have different limits. Each also announces the largest transaction that it takes, so
 /// that no member sends what another would drop for ever.
 ///
@@ -52,7 +54,8 @@ public record Upgrade(
         NavigableMap<ReplicaId, Integer> accepted,
         NavigableMap<ReplicaId, Integer> required,
         NavigableMap<ReplicaId, Integer> largest,
-        MemberSites sites) {
+        MemberSites sites,
+        LevelHold hold) {
 
     /// The format level of this release. The first release has 0.
     public static final int LEVEL = Capability.ROUTES.level();
@@ -92,7 +95,8 @@ public record Upgrade(
             latest(announced).ifPresent(size -> largest.put(member, size.bytes()));
         }
         var sites = MemberSites.read(membership.members(), member -> objects.apply(key(member)));
-        return new Upgrade(membership.members(), accepted, required, largest, sites);
+        var hold = LevelHold.of(objects.apply(LevelHold.KEY));
+        return new Upgrade(membership.members(), accepted, required, largest, sites, hold);
     }
 
     /// The set in which a member's announcements are.
@@ -206,9 +210,11 @@ public record Upgrade(
         return required.isEmpty() ? 0 : Math.min(LEVEL, Collections.min(required.values()));
     }
 
-    /// Whether all members accept a level, and some have yet to require it.
+    /// Whether all members accept a level, and some are about to require it.
     public boolean isReaching(int level) {
-        return level() < level && members.stream().allMatch(member -> acceptedBy(member) >= level);
+        return level() < level
+                && !hold.prevents(level)
+                && members.stream().allMatch(member -> acceptedBy(member) >= level);
     }
 
     /// Whether all formats of this release may be written.

@@ -25,7 +25,8 @@ public record MoveStep(long attempt, String id, Phase phase, List<String> words)
     public Outcome on(Writing writing) {
         if (!Capability.MOVES.isIn(writing.level())) {
             return new Outcome.Refused(
-                    "a move needs every member to run this release: see minidote status");
+                    writing.levelRefusal(
+                            "a move needs every member to run this release: see minidote status"));
         }
         var move = Move.of(writing.read(Move.KEY));
         var fact = new MoveFact(attempt, id, phase, writing.next(), words);

@@ -154,6 +154,12 @@ public sealed interface Input {
     /// Whether the node has a trouble for which clients should prefer another one.
     record Troubled(boolean isTroubled) implements OfFailover {}
 
+    /// Holds the format level before this replica announces its release. Comes with the first step.
+    record WantLevelHold() implements Input {}
+
+    /// Holds the format level, or releases it. Answered with [Response.Inspected].
+    record ChangeLevelHold(CallId id, boolean holds) implements Request {}
+
     /// An input about faulty members.
     sealed interface OfFaults extends Input {}
 

@@ -9,6 +9,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
+import io.minidote.membership.LevelHold;
 import io.minidote.membership.Shareholder;
 import io.minidote.state.Bucket;
 import io.minidote.state.StrongKeys;
@@ -56,6 +57,13 @@ public interface Writing {
     /// Whether every member accepts format level 1.
     default boolean isUpgraded() {
         return Capability.EXTENDED_DATA.isIn(level());
+    }
+
+    /// The reason why the level is too low for a request.
+    ///
+    /// @param otherwise the reason if no level is held
+    default String levelRefusal(String otherwise) {
+        return LevelHold.of(read(LevelHold.KEY)).refusal(otherwise);
     }
 
     /// Declares that the next changes copy stored data. Unlike data that a client sends, a copy may

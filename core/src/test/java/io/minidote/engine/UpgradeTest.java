@@ -302,4 +302,105 @@ class UpgradeTest {
         upgrade(cluster, "c");
         assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
     }
+
+    private static Cluster ofRelease(Release release, String... names) {
+        var cluster = earlier(names);
+        List.of(names).forEach(name -> run(cluster, name, release));
+        cluster.settle();
+        return cluster;
+    }
+
+    private static void upgradeWithHold(Cluster cluster, String name) {
+        cluster.machine(name).atStart = List.of(new Input.WantLevelHold());
+        upgrade(cluster, name);
+        cluster.machine(name).atStart = List.of();
+    }
+
+    private static void hold(Cluster cluster, String name, boolean holds) {
+        assertThat(cluster.machine(name).ask(id -> new Input.ChangeLevelHold(id, holds)))
+                .isInstanceOf(Response.Inspected.class);
+        cluster.settle();
+    }
+
+    @Test
+    void aHoldOutlastsRestartsAndTheMemberThatMadeIt() {
+        var cluster = ofRelease(Release.LEVEL_FIVE, "a", "b", "c");
+        upgrade(cluster, "a", "b");
+        upgradeWithHold(cluster, "c");
+        upgrade(cluster, "a", "b", "c");
+        cluster.wipe("c", 9);
+        cluster.settle();
+        assertThat(cluster.machine("a").view.membership().members())
+                .contains(new ReplicaId("c", 9));
+        assertThat(levels(cluster)).containsOnly(5);
+
+        cluster.wipe("c", 10);
+        run(cluster, "c", Release.LEVEL_FIVE);
+        cluster.settle();
+        assertThat(cluster.machine("a").view.membership().members())
+                .contains(new ReplicaId("c", 10));
+
+        upgrade(cluster, "c");
+        hold(cluster, "b", false);
+        assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
+    }
+
+    @Test
+    void aReleaseWaitsForAMemberThatWentBack() {
+        var cluster = ofRelease(Release.LEVEL_FIVE, "a", "b", "c");
+        upgrade(cluster, "a");
+        hold(cluster, "a", true);
+        upgrade(cluster, "b", "c");
+        run(cluster, "c", Release.LEVEL_FIVE);
+        hold(cluster, "a", false);
+        assertThat(levels(cluster)).containsOnly(5);
+        upgrade(cluster, "c");
+        assertThat(levels(cluster)).containsOnly(Upgrade.LEVEL);
+    }
+
+    @Test
+    void aHoldWinsOverAConcurrentRelease() {
+        var cluster = ofRelease(Release.LEVEL_FIVE, "a", "b", "c");
+        upgradeWithHold(cluster, "a");
+        upgrade(cluster, "b");
+        cluster.isolate("a");
+        hold(cluster, "a", false);
+        hold(cluster, "b", true);
+        cluster.heal("a");
+        upgrade(cluster, "c");
+        assertThat(levels(cluster)).containsOnly(5);
+    }
+
+    @Test
+    void aRefusalNamesTheHold() {
+        var cluster = earlier("a", "b");
+        upgrade(cluster, "a");
+        upgradeWithHold(cluster, "b");
+        var scores = new Key<>(Bytes.of("0"), Bytes.of("scores"), ScoredSet.TYPE);
+        var raise =
+                new ScoredSet.Operation.AddIf(
+                        ScoredSet.Condition.IF_GREATER,
+                        Map.of(Bytes.of("x"), new ScoredSet.Score(1)));
+        assertThat(cluster.machine("a").update(new Change<>(scores, raise)).toString())
+                .contains("level 0 is held", "release-level");
+        assertThat(
+                        cluster.machine("a")
+                                .update(
+                                        VectorClock.EMPTY,
+                                        writing ->
+                                                new Intent.Outcome.Refused(
+                                                        writing.levelRefusal("too early")))
+                                .toString())
+                .contains("level 0 is held");
+    }
+
+    @Test
+    void aNewClusterIsHeldAtTheLevelOfItsRelease() {
+        var cluster = new Cluster("a");
+        upgradeWithHold(cluster, "a");
+        var view = cluster.machine("a").view;
+        assertThat(view.level()).isEqualTo(Upgrade.LEVEL);
+        assertThat(Upgrade.of(view.membership(), view::read).hold().level())
+                .hasValue(Upgrade.LEVEL);
+    }
 }

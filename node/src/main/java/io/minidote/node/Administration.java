@@ -11,6 +11,7 @@ import io.minidote.node.report.ReportJson;
 import io.minidote.node.report.ShardReport;
 import io.minidote.node.report.StatusReport;
 import io.minidote.node.report.StatusText;
+import io.minidote.node.report.UpgradeReport;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Response;
@@ -51,7 +52,8 @@ public final class Administration {
                     + " verify [--json], rebuild [--timeout DURATION],"
                     + " leave [--timeout DURATION], forget NAME|ID [--force] [--disk-destroyed],"
                     + " expel NAME [--force], poison KEY, cut NAME,"
-                    + " heal NAME|all [--timeout DURATION], found, strong add|remove|list|restart";
+                    + " heal NAME|all [--timeout DURATION], found, strong add|remove|list|restart,"
+                    + " hold-level, release-level";
 
     private static final String FORCE = "--force";
     private static final String DISK_DESTROYED = "--disk-destroyed";
@@ -93,6 +95,7 @@ public final class Administration {
             case "strong" ->
                     later("strong", answer, () -> new StrongAdministration(node).run(more));
             case "expel" -> expel(more, answer);
+            case "hold-level", "release-level" -> changeHold(word, more, answer);
             case "poison" -> answer.accept(poison(more));
             case "cut" -> answer.accept(cut(more));
             case "heal" -> heal(more, answer);
@@ -291,6 +294,23 @@ public final class Administration {
                                                         .formatted(replica.name(), caveat))
                                         : failed("expel", response)),
                 id -> new Input.Expel(id, names.getFirst(), words.contains(FORCE)));
+    }
+
+    private void changeHold(String word, List<String> more, Consumer<Answer> answer) {
+        if (!more.isEmpty()) {
+            throw refusal("%s takes nothing, not '%s'", word, said(more));
+        }
+        var holds = word.equals("hold-level");
+        node.ask(
+                response ->
+                        answer.accept(
+                                response instanceof Response.Inspected(var status)
+                                        ? new Answer.Told(
+                                                holds
+                                                        ? new UpgradeReport(status.upgrade()).text()
+                                                        : "the format level is not held: it rises once all members run this release")
+                                        : failed(word, response)),
+                id -> new Input.ChangeLevelHold(id, holds));
     }
 
     private Answer poison(List<String> words) {

@@ -118,6 +118,8 @@ final class FlightRecorder {
                             forget.diskDestroyed() ? "its disk is destroyed" : "");
             case Input.Leave _ -> Entry.of("leave");
             case Input.Rebuild _ -> Entry.of("rebuild");
+            case Input.WantLevelHold() -> Entry.of("want level hold");
+            case Input.ChangeLevelHold(_, var holds) -> Entry.of("level hold", holds);
             case Input.Verify _ -> Entry.of("verify");
             case Input.Compare(var settings) -> Entry.of("compare every", settings.every());
             case Input.Hashed(var result) -> Entry.of("hashed", result.ask());

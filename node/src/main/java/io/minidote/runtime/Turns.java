@@ -66,6 +66,7 @@ final class Turns {
     final PeerCapacities capacities;
     private final PeerSender sender;
     private final MergeRoom mergeRoom = new MergeRoom();
+    private final HoldFile holdFile = new HoldFile();
     final MemoryReporter memory;
     private final LongTurns longTurns = new LongTurns(LOG::warn);
 
@@ -142,6 +143,7 @@ final class Turns {
         inputs.add(new Input.RequireCopies(node.options.copies()));
         inputs.add(new Input.Ban(node.options.bans()));
         inputs.add(new Input.Expelled(toldExpelled));
+        holdFile.find(node.storage).ifPresent(inputs::add);
         node.transfers.find().ifPresent(inputs::add);
         inputs.addAll(holds.values());
         inputs.addAll(more);
@@ -342,6 +344,7 @@ final class Turns {
     private void inspected(Status seen) {
         memory.inspected(seen);
         node.strong.inspected(seen);
+        holdFile.deleteIfHeld(seen.upgrade().hold());
         seen.states().fetching().ifPresent(this::checkDonor);
         node.link.ifPresent(link -> {
             var links = link.status();

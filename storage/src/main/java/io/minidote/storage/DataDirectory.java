@@ -31,6 +31,9 @@ public final class DataDirectory implements Closeable {
         MOVED
     }
 
+    /// The file by which an operator holds the format level.
+    public static final String HOLD = "hold-level";
+
     private final Path folder;
     private final DirectoryLock lock;
     private final State state;
@@ -119,6 +122,7 @@ public final class DataDirectory implements Closeable {
         }
         names.remove(DirectoryLock.FILE);
         names.remove(Succession.NEW_IDENTITY);
+        names.remove(HOLD);
         names.remove("lost+found");
         if (!names.isEmpty()) {
             throw new UnusableDirectory(

@@ -591,8 +591,11 @@ public final class Writer {
     }
 
     public String notYet() {
-        return "this needs every member to run the newer release: waiting for "
-                + context.state.upgrade().awaited();
+        var upgrade = context.state.upgrade();
+        return upgrade.hold()
+                .refusal(
+                        "this needs every member to run the newer release: waiting for "
+                                + upgrade.awaited());
     }
 
     /// Commits a transaction about the members. If there is no room, the caller tries again later.

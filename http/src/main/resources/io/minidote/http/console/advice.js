@@ -136,6 +136,10 @@ function* troubles(status) {
   for (const { running, why } of status.unreachable ?? []) {
     if (running) yield ['warn', why, ''];
   }
+  if (status.upgrade.held) {
+    yield ['warn', `The format level is held at ${status.upgrade.level}`,
+      'New features wait until you run: minidote admin release-level'];
+  }
   if (!status.upgrade.complete && status.upgrade.earlier_release.length) {
     yield ['warn', `Not upgraded yet: ${status.upgrade.earlier_release.map(short).join(', ')}`,
       'New features wait until all members run this release.'];

@@ -29,7 +29,8 @@ record RestoreFlush(
         checkQuorum();
         var reachable = checkRoom(size);
         if (!askCapacity(connection).isUpgraded()) {
-            throw BackupFile.refused("a member has not been upgraded yet: see minidote status");
+            throw BackupFile.refused(
+                    "a member has not been upgraded yet, or the format level is held: see minidote status");
         }
         forEachPresent(entries -> {
             for (var entry : entries) {

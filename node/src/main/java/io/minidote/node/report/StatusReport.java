@@ -279,16 +279,6 @@ public record StatusReport(
         return refusals;
     }
 
-    private SequencedMap<String, Object> upgrade() {
-        var upgrade = replica.upgrade();
-        var values = new LinkedHashMap<String, Object>();
-        values.put("complete", upgrade.isComplete());
-        values.put("level", upgrade.level());
-        values.put("earlier_release", upgrade.earlier().stream().map(ReplicaId::toString).toList());
-        values.put("waits_for", upgrade.awaited().stream().map(ReplicaId::toString).toList());
-        return values;
-    }
-
     private List<SequencedMap<String, Object>> setAside() {
         var all = new ArrayList<SequencedMap<String, Object>>();
         for (var each : aside) {
@@ -318,7 +308,7 @@ public record StatusReport(
         var values = identity();
         values.put("members", cluster().members());
         values.putAll(sites.values());
-        values.put("upgrade", upgrade());
+        values.put("upgrade", new UpgradeReport(replica.upgrade()).values());
         values.put("copies", new CopiesReport(replica.copies()).values());
         values.put("strong", strong.values());
         values.putAll(clocks());

@@ -190,7 +190,7 @@ public final class StatusText {
                             : count(retired) + " replicas that were forgotten");
         }
         if (!replica.upgrade().members().isEmpty()) {
-            facts.put("upgrade", upgradeText());
+            facts.put("upgrade", new UpgradeReport(replica.upgrade()).text());
         }
         var memory = replica.memory();
         facts.put(
@@ -387,17 +387,5 @@ public final class StatusText {
                     }
                 });
         return words.isEmpty() ? "none since the start" : String.join(", ", words);
-    }
-
-    private String upgradeText() {
-        var upgrade = replica.upgrade();
-        if (upgrade.isComplete()) {
-            return "complete: every member accepts what this release added";
-        }
-        return upgrade.earlier().isEmpty()
-                ? "nearly complete, no way back: waiting to hear from "
-                        + StatusReport.names(upgrade.awaited())
-                : "not complete, each node can go back: waiting for the upgrade of "
-                        + StatusReport.names(upgrade.earlier());
     }
 }

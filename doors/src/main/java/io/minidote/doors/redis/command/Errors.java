@@ -8,6 +8,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.protocol.RawText;
 import io.minidote.replica.Response;
+import io.minidote.replica.Writing;
 import io.minidote.state.Move;
 import java.util.Locale;
 import java.util.stream.Collectors;
@@ -78,12 +79,14 @@ public final class Errors {
 
     public static final Answer HEAP_FULL = Answer.error(HeapFull.WHY);
 
-    public static final Answer NO_STREAMS_YET =
-            Answer.error(
-                    "streams need every member of the cluster to run a release that knows them:"
-                            + " see minidote status");
-
     private Errors() {}
+
+    public static Answer noStreamsYet(Writing writing) {
+        return Answer.error(
+                writing.levelRefusal(
+                        "streams need every member of the cluster to run a release that knows them:"
+                                + " see minidote status"));
+    }
 
     public static Answer unknownCommand(Request request) {
         var said =

@@ -108,7 +108,7 @@ public final class AclCommands {
 
     private static Answer delete(Writing writing, Request request) {
         if (!writing.isUpgraded()) {
-            return Authentication.NOT_UPGRADED;
+            return Answer.error(writing.levelRefusal(Authentication.NOT_UPGRADED));
         }
         var names = request.from(2);
         if (names.contains(Users.DEFAULT)) {

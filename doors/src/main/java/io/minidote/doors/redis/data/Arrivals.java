@@ -26,7 +26,7 @@ public final class Arrivals {
     public static Answer fromRedis(
             Writing writing, Bytes bucket, Bytes key, Piece piece, boolean continues) {
         if (piece.type() == EntryStream.TYPE && !writing.isUpgraded()) {
-            return Errors.NO_STREAMS_YET;
+            return Errors.noStreamsYet(writing);
         }
         FreeHeap.toWrite(piece.words().size());
         if (piece.type().hasJsonValues()) {

@@ -258,7 +258,8 @@ public final class Ingest {
         if (hold.getAsLong() >= 0) {
             if (!Capability.EXPIRY_HOLDS.isIn(writing.level())) {
                 return Answer.error(
-                        "commands can be imported once all members run this release: see minidote status");
+                        writing.levelRefusal(
+                                "commands can be imported once all members run this release: see minidote status"));
             }
             writing.conditions().holdExpiry(hold.getAsLong());
             var until = writing.time().millis() + LONGEST_BREAK.toMillis();

@@ -143,7 +143,7 @@ public final class Streams {
                         KIND.key(request, key),
                         new StreamOperation.SetLast(StreamId.ZERO, OptionalLong.empty()),
                         () -> Answer.OK)
-                : Errors.NO_STREAMS_YET;
+                : Errors.noStreamsYet(writing);
     }
 
     /// Updates the stream at the key in word 1. Returns `done` or the reason for a refusal.
@@ -234,7 +234,7 @@ public final class Streams {
             return TOO_SMALL;
         }
         if (!writing.isUpgraded()) {
-            return Errors.NO_STREAMS_YET;
+            return Errors.noStreamsYet(writing);
         }
         var key = KIND.key(request, 1);
         return writing.update(key, new StreamOperation.Add(id.get(), words))
