@@ -1,36 +1,32 @@
 package io.minidote.cli;
 
-import io.minidote.cli.server.Serve;
 import io.minidote.cli.server.Server;
 import io.minidote.cli.warmup.SampleLoad;
+import io.minidote.cli.warmup.Workloads;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.local.Folders;
-import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
-import io.minidote.node.Configuration;
-import io.minidote.node.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/// `minidote rehearse`: starts a node, sends it various requests, and stops it.
+/// `minidote rehearse`: starts three nodes, sends them various requests, and stops them.
 ///
-/// The launcher runs this once to record the classes that a start needs. It is not meant for users,
-/// so `--help` does not show it.
-@Command(name = "rehearse", hidden = true, description = "Starts a node, uses it, and stops it.")
+/// The launcher runs this once to record the classes that a start needs, and the profiles of busy
+/// code. It is not meant for users, so `--help` does not show it.
+@Command(name = "rehearse", hidden = true, description = "Starts nodes, uses them, and stops them.")
 final class RehearseCommand implements Callable<Integer> {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /// One key of each common type for the snapshot, and the commands that the [SampleLoad] lacks.
     private static final String REQUESTS =
@@ -51,38 +47,30 @@ final class RehearseCommand implements Callable<Integer> {
             INFO
             """;
 
+    @Option(names = "--load", description = "Sends enough requests for profiles.")
+    private boolean isLoaded;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         var folder = Files.createTempDirectory("minidote-rehearsal-");
-        try {
-            for (var start = 0; start < 2; start++) { // the second one reads a snapshot
-                try (var server = Server.open(configuration(folder))) {
-                    use(server.redis().getPort());
-                }
+        try (var sites = new SampleSites(folder)) {
+            var servers = new ArrayList<Server>();
+            for (var member = 0; member < SampleSites.SIZE; member++) {
+                servers.add(sites.start(member));
             }
+            for (var server : servers) {
+                use(server.redis().getPort());
+            }
+            if (isLoaded) {
+                Workloads.run(servers.stream().map(Server::redis).toList());
+            }
+            sites.stop(servers.getFirst());
+            use(sites.start(0).redis().getPort()); // this start reads a snapshot
         } finally {
             Folders.delete(folder);
         }
         SampleLoad.run(() -> true);
         return ExitCode.OK.number();
-    }
-
-    /// Contains the address of a missing peer, so that the link is used too.
-    private static Configuration configuration(Path folder) throws IOException {
-        var ports = FreePorts.find(2);
-        var nodes =
-                "a@%s:%d,b@%s:%d"
-                        .formatted(NodePlace.HOST, ports.get(0), NodePlace.HOST, ports.get(1));
-        var args = new ArrayList<>(List.of("serve", Setting.FOUND.flag()));
-        args.addAll(
-                List.of(
-                        Setting.DATA_DIR.flag(),
-                        folder.resolve("data").toAbsolutePath().toString()));
-        args.addAll(List.of(Setting.REDIS_PORT.flag(), "0", Setting.HTTP_PORT.flag(), "0"));
-        args.addAll(List.of(Setting.NODE_NAME.flag(), "a", Setting.NODES.flag(), nodes));
-        return Serve.parse(args.toArray(String[]::new))
-                .orElseThrow()
-                .configuration(folder, Map.of());
     }
 
     private static void use(int port) throws IOException, InterruptedException {
