@@ -41,8 +41,8 @@ class MainTest {
     }
 
     @Test
-    void theOperatingPageListsEveryExitCode() throws IOException {
-        var inFolderOfTheWhole = Path.of("docs", "operating.md");
+    void theTroubleshootingPageListsEveryExitCode() throws IOException {
+        var inFolderOfTheWhole = Path.of("docs", "troubleshooting.md");
         var page =
                 Files.readString(
                         Files.exists(inFolderOfTheWhole)

@@ -91,7 +91,7 @@ import picocli.CommandLine.Spec;
             "  minidote bench --only sweep --workloads hash,zadd --beside ./valkey-server",
             "  minidote bench --quick                  only shows that everything runs",
             "  minidote bench --folder ./results",
-            "  minidote bench --markdown docs/performance/results.md",
+            "  minidote bench --markdown results.md",
             "  minidote bench --curves",
             "  minidote bench --texts automerge-paper.json.gz"
         })
