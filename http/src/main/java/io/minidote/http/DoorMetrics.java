@@ -75,7 +75,7 @@ final class DoorMetrics implements MultiCollector {
                 });
         metrics.histogram(
                 "minidote_redis_command_duration_seconds",
-                "Time that Redis commands took, without waiting for the disk or for their turn.",
+                "Time that Redis commands took, without waiting for the disk or in the queue.",
                 durations);
         metrics.counter(
                 "minidote_redis_failed_commands",

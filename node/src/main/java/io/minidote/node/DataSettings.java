@@ -55,16 +55,16 @@ interface DataSettings {
                     "log.retention.bytes",
                     SettingType.bytes(0, MOST),
                     4 * GIB,
-                    "maximum size of the log kept for an absent member; beyond it the member copies all data "
-                            + "when it returns");
+                    "maximum size of the log kept for an absent member; beyond it the member needs "
+                            + "a state transfer when it returns");
 
     Setting<Duration> LOG_RETENTION_TIME =
             new Setting<>(
                     "log.retention.time",
                     SettingType.DURATION_LIKE_5_S,
                     Duration.ofDays(7),
-                    "maximum time for which the log is kept for an absent member; after it the member copies "
-                            + "all data when it returns");
+                    "maximum time for which the log is kept for an absent member; after it the member needs "
+                            + "a state transfer when it returns");
 
     Setting<Long> LOG_HISTORY_BYTES =
             new Setting<>(

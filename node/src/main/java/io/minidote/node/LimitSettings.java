@@ -63,7 +63,7 @@ interface LimitSettings {
                     "limit.transfers",
                     SettingType.count(1),
                     ExchangeLimits.DEFAULT.transfers(),
-                    "maximum peers that copy all data from this node at the same time");
+                    "maximum state transfers from this node at the same time");
 
     Setting<Long> LIMIT_INBOX =
             new Setting<>(
@@ -85,7 +85,7 @@ interface LimitSettings {
                     "limit.queue",
                     SettingType.count(1),
                     10_000,
-                    "maximum requests queued for the writer thread");
+                    "maximum requests that wait to be applied");
 
     Setting<Long> LIMIT_QUEUE_BYTES =
             new Setting<>(

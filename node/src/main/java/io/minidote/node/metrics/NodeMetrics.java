@@ -117,7 +117,7 @@ public record NodeMetrics(
                 "limit",
                 node.refusals());
         metrics.gauge(
-                "minidote_requests_queued", "Requests that wait for the writer.", node.queued());
+                "minidote_requests_queued", "Requests that wait to be applied.", node.queued());
         metrics.gauge(
                 "minidote_requests_waiting",
                 "Requests that wait for updates that their clients have seen at another node.",
@@ -484,12 +484,12 @@ public record NodeMetrics(
         var states = node.replica().states();
         metrics.counter(
                 "minidote_state_transfers",
-                "Copies of all data to or from a member, for a node that is new or far behind.",
+                "State transfers to or from a member, for a node that is new or far behind.",
                 "direction",
                 new TreeMap<>(Map.of("in", states.fetched(), "out", states.given())));
         metrics.counter(
                 "minidote_state_transfer_bytes",
-                "Bytes of the copies of all data to or from a member.",
+                "Bytes of the state transfers to or from a member.",
                 "direction",
                 new TreeMap<>(Map.of("in", states.bytesFetched(), "out", states.bytesGiven())));
     }
