@@ -36,7 +36,8 @@ final class SampleSites implements AutoCloseable {
     Server start(int member) throws IOException {
         var nodes =
                 IntStream.range(0, SIZE)
-                        .mapToObj(i -> "n%d@%s:%d".formatted(i, NodePlace.HOST, distantPorts.get(i)))
+                        .mapToObj(
+                                i -> "n%d@%s:%d".formatted(i, NodePlace.HOST, distantPorts.get(i)))
                         .collect(joining(","));
         var data = folder.resolve("n" + member).toAbsolutePath();
         var args = new ArrayList<>(List.of("serve", Setting.DATA_DIR.flag(), data.toString()));

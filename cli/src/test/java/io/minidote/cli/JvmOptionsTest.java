@@ -102,6 +102,25 @@ class JvmOptionsTest {
                 .contains("-XX:MaxRAMPercentage=23 ");
     }
 
+    /// A rehearsal with the first compiler alone would mark all code as finished.
+    @Test
+    void profilesAreRecordedAndUsedOnlyForTheOptimisingCompilerOfANode() throws Exception {
+        var recording = "echo 'echo \"$@\" >lib/start-25.aot.new' >>java/bin/java; ";
+        var prepare = " bin/minidote prepare-start; cat lib/start-25.aot";
+        var optimising = "MINIDOTE_JAVA_OPTS=";
+        var unoptimised = "MINIDOTE_JAVA_OPTS=-XX:TieredStopAtLevel=1";
+        assertThat(arguments("25", recording + optimising + prepare))
+                .contains("-XX:TieredStopAtLevel=3", "rehearse --load")
+                .doesNotContain("Training");
+        assertThat(arguments("25", recording + unoptimised + prepare))
+                .contains("-XX:-AOTRecordTraining")
+                .doesNotContain("--load");
+        assertThat(arguments("25", optimising + " bin/minidote serve"))
+                .doesNotContain("Training", "TieredStopAtLevel");
+        assertThat(arguments("25", optimising + " bin/minidote status"))
+                .contains("-XX:-AOTReplayTraining");
+    }
+
     @Test
     void optionsFileMayComeFromAnotherSystem() throws Exception {
         write(

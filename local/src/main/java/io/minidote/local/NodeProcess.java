@@ -49,6 +49,7 @@ public final class NodeProcess {
                     "-XX:MaxGCPauseMillis=",
                     "-XX:CICompilerCount=",
                     "-XX:Tier0",
+                    "-XX:Tier2",
                     "-XX:Tier3",
                     "-XX:Tier4",
                     "-XX:Loop",
@@ -175,8 +176,10 @@ public final class NodeProcess {
         return command;
     }
 
+    /// A node uses the profiles of the start cache, although this process does not.
     static boolean isHandedOn(String option) {
-        return HANDED_ON.stream().anyMatch(option::startsWith);
+        return HANDED_ON.stream().anyMatch(option::startsWith)
+                && !option.equals("-XX:-AOTReplayTraining");
     }
 
     public NodePlace place() {

@@ -33,5 +33,6 @@ class NodeProcessTest {
                         "-XX:TieredStopAtLevel=",
                         "-XX:MaxDirectMemorySize=",
                         "-XX:AOTCacheOutput=");
+        assertThat(NodeProcess.isHandedOn("-XX:-AOTReplayTraining")).isFalse();
     }
 }

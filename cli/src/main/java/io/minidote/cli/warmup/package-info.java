@@ -1,2 +1,2 @@
-/// Prepares the JVM of a node without clients for its first ones.
+/// Sample loads that prepare the JVM of a node for its first clients.
 package io.minidote.cli.warmup;
