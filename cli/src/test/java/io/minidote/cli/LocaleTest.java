@@ -35,8 +35,8 @@ class LocaleTest {
         Files.createDirectories(folder.resolve("java/bin"));
         Files.writeString(folder.resolve("java/release"), "JAVA_VERSION=25\n");
         Files.writeString(folder.resolve("java/bin/java"), "#!/bin/sh\nlocale charmap\n");
-        var launch = "chmod +x java/bin/java; env MINIDOTE_JAVA_HOME=java %s minidote serve";
-        assertThat(new Shell(folder).run(NO_LOCALE + launch.formatted(variables)))
+        var launch = "env MINIDOTE_JAVA_HOME=java " + variables + " minidote serve";
+        assertThat(new Shell(folder).run(NO_LOCALE + "chmod +x java/bin/java; " + launch))
                 .isEqualTo("UTF-8");
     }
 
