@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
+import io.minidote.programs.Cases;
 import io.minidote.programs.Child;
 import io.minidote.programs.Program;
 import java.nio.file.Path;
@@ -17,8 +18,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.RedisClient;
 import redis.clients.jedis.RedisProtocol;
@@ -60,16 +62,20 @@ class ApplicationsTest {
         }
     }
 
+    static List<Arguments> applicationsRunUnchanged() {
+        return Cases.first(
+                5,
+                Arguments.of("celery", Program.CELERY),
+                Arguments.of("rq", Program.RQ),
+                Arguments.of("sidekiq", Program.SIDEKIQ),
+                Arguments.of("php", Program.PHP),
+                Arguments.of("limits", Program.LIMITS),
+                Arguments.of("redisson", Program.MAVEN),
+                Arguments.of("spring-ai", Program.MAVEN));
+    }
+
     @ParameterizedTest
-    @CsvSource({
-        "celery, CELERY",
-        "rq, RQ",
-        "sidekiq, SIDEKIQ",
-        "php, PHP",
-        "limits, LIMITS",
-        "redisson, MAVEN",
-        "spring-ai, MAVEN"
-    })
+    @MethodSource
     void applicationsRunUnchanged(String name, Program program, @TempDir Path own)
             throws Exception {
         program.require();

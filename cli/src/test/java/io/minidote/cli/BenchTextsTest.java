@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.local.Shell;
+import io.minidote.programs.OnlyLong;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,6 +32,7 @@ class BenchTextsTest {
 
     /// Yjs takes part where node and npm are installed, and is left out with the reason where not.
     @Test
+    @OnlyLong
     void textsAreTypedAgainBesideYjs() throws Exception {
         pack("paper", beginningOfAPaper());
         pack("together", TOGETHER);

@@ -53,6 +53,7 @@ class CopiedDataTest extends LivingCluster {
     /// n3's folder is copied, n3 goes on, and then the copy is started elsewhere. While n3 is alive
     /// the copy is kept out. It goes on as a new replica, and so does n3 once it comes back.
     @Test
+    @OnlyLong
     void aCopiedFolderGoesOnElsewhereAsANewReplicaAndNoUpdateIsLostOrConfused() throws Exception {
         var copy = folder.resolve("n3 elsewhere");
         cluster.node(2).stop(SOON);

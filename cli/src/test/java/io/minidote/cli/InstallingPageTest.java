@@ -9,6 +9,7 @@ import io.minidote.local.FreePorts;
 import io.minidote.local.NodePlace;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
+import io.minidote.programs.OnlyLong;
 import io.minidote.programs.Program;
 import io.minidote.programs.RedisServer;
 import java.io.EOFException;
@@ -103,6 +104,7 @@ class InstallingPageTest {
     }
 
     @Test
+    @OnlyLong
     void twoSecuredShardsHaveTheDataAfterEightCommands() throws Exception {
         Program.HAPROXY.require();
         var blocks = blocks("## Two secured shards");

@@ -82,6 +82,7 @@ class LargeKeyTransferTest {
     }
 
     @Test
+    @OnlyLong
     void theCopyOfAHashContinuesAfterAPauseOfTheDonorAndAKillOfTheReceiver() throws Exception {
         var donor = start(place("n1"), "--peer-compression=off", "--peer-max-rate=24 Mbit/s");
         assertThat(fill(donor, "HSET", 150)).isEqualTo(new Reply.Number(1_000));

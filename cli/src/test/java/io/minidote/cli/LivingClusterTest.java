@@ -14,6 +14,7 @@ import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
+import io.minidote.programs.OnlyLong;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -26,6 +27,7 @@ import tools.jackson.databind.JsonNode;
 class LivingClusterTest extends LivingCluster {
 
     @Test
+    @OnlyLong
     void rollingRestartLosesNothingAndNoClientSeesMoreThanAReconnect() throws Exception {
         try (var load = Load.on("rolling", cluster.nodes())) {
             for (var i = 0; i < 3; i++) {
@@ -68,6 +70,7 @@ class LivingClusterTest extends LivingCluster {
     }
 
     @Test
+    @OnlyLong
     void aNodeJoinsByAnAddressUnderLoadAndLeavesAgain() throws Exception {
         try (var load = Load.on("join", cluster.nodes())) {
             load.awaitMore(100);

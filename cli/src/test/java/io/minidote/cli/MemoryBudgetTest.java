@@ -60,6 +60,7 @@ class MemoryBudgetTest extends BudgetScenario {
 
     /// Each key leaves metadata until it is stable, and all of it together exceeds the heap.
     @Test
+    @OnlyLong
     void replayDropsStableMetadata() throws Exception {
         var script =
                 "for i = ARGV[1], ARGV[1] + 999 do redis.call('PFADD', 'k' .. i, 'visitor') end";
@@ -115,6 +116,7 @@ class MemoryBudgetTest extends BudgetScenario {
     /// Such values leave a third or a half of their regions of the heap unused.
     @ParameterizedTest
     @MethodSource
+    @OnlyLong
     void cacheSurvivesValuesThatWasteTheHeap(int bytes) throws Exception {
         try (var client = connect()) {
             client.configSet("maxmemory-policy", "allkeys-lru");
@@ -134,6 +136,7 @@ class MemoryBudgetTest extends BudgetScenario {
 
     @ParameterizedTest
     @MethodSource
+    @OnlyLong
     void nodeSurvivesTheLargestRemovalThatItAccepts(String add, String remove) throws Exception {
         try (var client = node.connect(PATIENCE)) {
             for (var first = 1; first <= 6_000; first += 20) {
@@ -384,6 +387,7 @@ class MemoryBudgetTest extends BudgetScenario {
 
     /// The list leaves room for one copy of a long value, but not for two.
     @Test
+    @OnlyLong
     void longestValuesLeaveANodeWhoseHeapIsFull() throws Exception {
         kill();
         node = start(place("n2"), "--memory-max", "180 MiB");
@@ -465,6 +469,7 @@ class MemoryBudgetTest extends BudgetScenario {
 
     /// Such reads leave notes in the node: a denial, a reader's place and an earlier view.
     @Test
+    @OnlyLong
     void readsKeepNeitherLongNamesNorValues() throws Exception {
         var name = "n".repeat(3 << 20);
         try (var client = node.connect(PATIENCE);

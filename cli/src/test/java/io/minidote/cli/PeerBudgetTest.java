@@ -73,6 +73,7 @@ class PeerBudgetTest extends BudgetScenario {
 
     /// The first node's writes don't fit beside the peer's, but it has deleted them.
     @Test
+    @OnlyLong
     void healedNodesPassWritesThatWereDeleted() throws Exception {
         var peer = joinedPeer();
         try (var client = connect()) {
@@ -92,6 +93,7 @@ class PeerBudgetTest extends BudgetScenario {
     }
 
     @Test
+    @OnlyLong
     void anAbandonedMoveKeepsNoDataDuringAMergeInPlace() throws Exception {
         write(140, "a".repeat(600_000), 2);
         var peer = joinedPeer();
@@ -190,6 +192,7 @@ class PeerBudgetTest extends BudgetScenario {
     }
 
     @Test
+    @OnlyLong
     void aHalfReceivedStateGivesWayToTheDataOfClients() throws Exception {
         var peer =
                 start(
@@ -234,6 +237,7 @@ class PeerBudgetTest extends BudgetScenario {
 
     /// The data does not fit twice.
     @Test
+    @OnlyLong
     void aFullNodeWhoseLogWasRestoredContinuesAsANewReplica() throws Exception {
         write(140, "a".repeat(600_000), 2);
         var peer = joinedPeer();

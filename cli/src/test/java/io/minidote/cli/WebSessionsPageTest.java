@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.local.FreePorts;
 import io.minidote.programs.Child;
+import io.minidote.programs.OnlyLong;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.net.HttpCookie;
@@ -48,6 +49,7 @@ class WebSessionsPageTest {
     }
 
     @Test
+    @OnlyLong
     void springKeepsACartAcrossSites() throws Exception {
         Program.MAVEN.require();
         var jars = folder.resolve("jars");

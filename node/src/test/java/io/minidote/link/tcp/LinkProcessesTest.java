@@ -46,6 +46,7 @@ class LinkProcessesTest {
     }
 
     @Test
+    @OnlyLong
     void itHarmsNoOtherUnderTlsEither(@TempDir Path folder) throws Exception {
         var files = Certificates.in(folder, "cluster").issue("node");
         freezeUnderAFlood(

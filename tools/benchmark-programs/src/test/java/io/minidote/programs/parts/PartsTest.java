@@ -11,11 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 class PartsTest {
 
     @Test
     @Tag("slow")
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
     void everyPartRuns() throws Exception {
         var lines = new ByteArrayOutputStream();
         Parts.run(1, 5, 0, "", new PrintStream(lines, true, StandardCharsets.UTF_8));

@@ -19,6 +19,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two members of each system, here in one process.
@@ -36,12 +37,14 @@ class MembersTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
     void pekkoShowsEveryIncrementAtEveryMember() throws Exception {
         incrementsAreVisibleEverywhere(
                 (self, ports) -> PekkoCounters.open(folder, true, self, ports));
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "minidote.long", matches = "true")
     void hazelcastShowsEveryIncrementAtEveryMember() throws Exception {
         incrementsAreVisibleEverywhere(HazelcastCounters::open);
     }
