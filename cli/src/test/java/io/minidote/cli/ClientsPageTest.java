@@ -152,8 +152,9 @@ class ClientsPageTest {
                         .orElseThrow();
         var shell = new Shell(folder);
         shell.run("PATH='%s/bin' %s".formatted(System.getProperty("java.home"), keytool));
+        // With an empty cache, Go compiles its standard library first.
         shell.run(
-                "CGO_ENABLED=0 GO111MODULE=off GOPATH=/usr/share/gocode GOCACHE=$PWD/cache go build counters.go recipe.go");
+                "CGO_ENABLED=0 GO111MODULE=off GOPATH=/usr/share/gocode GOCACHE=${XDG_CACHE_HOME:-~/.cache}/minidote/go go build counters.go recipe.go");
         Recipe.linkLibraries(folder);
     }
 

@@ -3,9 +3,11 @@ package io.minidote.base;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 class TreeLoaderTest {
     @ParameterizedTest
     @CsvSource({

@@ -17,12 +17,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /// The waits for clients that change nodes without a clock.
+@Tag("slow")
 class FailoverTest extends RemovalScenario {
     private final Cluster cluster = Cluster.running("a", "b", "c");
     private final Cluster.Machine a = cluster.machine("a");

@@ -24,12 +24,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Merges of states for which the memory has no room beside the data.
+@Tag("slow")
 class InPlaceMergeTest extends TransferScenario {
     private final Cluster cluster = Cluster.running("a", "b");
     private final Machine a = cluster.machine("a");

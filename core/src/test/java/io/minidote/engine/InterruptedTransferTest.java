@@ -16,9 +16,11 @@ import io.minidote.replica.Status.Transfer.Stage;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// One of three replicas has lost its disk, and has received half of a state.
+@Tag("slow")
 class InterruptedTransferTest extends TransferScenario {
 
     private final Cluster cluster = Cluster.running("a", "b", "c");

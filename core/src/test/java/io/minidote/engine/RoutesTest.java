@@ -24,12 +24,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The first letter of a node's name is its site.
+@Tag("slow")
 class RoutesTest {
     private static final Key<StringValue, StringValue.Operation, StringValue.Effect> HITS =
             new Key<>(Bytes.of("0"), Bytes.of("hits"), StringValue.TYPE);

@@ -16,6 +16,7 @@ class SimulateTest {
     }
 
     @Test
+    @Tag("slow")
     void withoutSeedsTheFirstTenRun() {
         var said = Said.by("simulate", "--steps", "100");
         assertThat(said.exitCode()).as(said.toString()).isEqualTo(0);
@@ -42,6 +43,7 @@ class SimulateTest {
     }
 
     @Test
+    @Tag("slow")
     void aMeasurementTellsWhatCausalityCosts() {
         var said = Said.by("simulate", "--measure", "2,3", "--updates", "20");
         assertThat(said.exitCode()).as(said.toString()).isEqualTo(0);

@@ -53,6 +53,7 @@ class PartsTest {
     }
 
     @Test
+    @Tag("slow")
     void whatAnotherJvmWarnsOfIsNoFigure() throws Exception {
         var process =
                 new ProcessBuilder(

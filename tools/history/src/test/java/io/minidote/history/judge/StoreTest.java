@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /// Histories of a store that is known to be right, and of the same store with one fault.
@@ -44,6 +45,7 @@ class StoreTest {
                             List.of("FailedRead")));
 
     @Test
+    @Tag("slow")
     void whatAStoreThatIsRightShowsIsLawful() {
         for (var seed = 0; seed < SEEDS; seed++) {
             var judgement = Judge.judge(Store.run(seed, 120, Fault.NONE));
