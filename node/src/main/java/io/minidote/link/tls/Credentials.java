@@ -15,7 +15,6 @@ import java.security.KeyFactory;
 import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
-import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateFactory;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -55,6 +55,12 @@ public final class Credentials {
 
     /// None: they are in memory only.
     private static final char[] PASSWORD = {};
+
+    /// One round, because there is no password to protect. The usual 10,000 rounds would cost more
+    /// than a handshake, at each attempt to reach another shard.
+    private static final KeyStore.PasswordProtection PROTECTION =
+            new KeyStore.PasswordProtection(
+                    PASSWORD, "PBEWithHmacSHA256AndAES_256", new PBEParameterSpec(new byte[16], 1));
 
     /// The settings that name the files.
     ///
@@ -137,7 +143,7 @@ public final class Credentials {
         try {
             var keys = KeyStore.getInstance("PKCS12");
             keys.load(null, PASSWORD);
-            keys.setKeyEntry("node", key, PASSWORD, chain.toArray(Certificate[]::new));
+            keys.setEntry("node", identity, PROTECTION);
             var keyManagers =
                     KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keyManagers.init(keys, PASSWORD);
