@@ -240,8 +240,7 @@
             <!-- Some tests fail if a wait of a few seconds expires, so they don't share the processors with others. -->
             <id>slow</id>
             <properties>
-                <!-- Only ciphers and hashes are optimised. Otherwise each password takes two seconds, and on a busy
-                     machine TLS handshakes exceed their timeout again and again. -->
+                <!-- Only ciphers and hashes are optimised. Otherwise each password takes two seconds. -->
                 <test.compiler>-XX:+UnlockDiagnosticVMOptions -XX:+DisplayVMOutputToStderr -XX:CompilerDirectivesFile=src/test/resources/optimise-ciphers.json</test.compiler>
             </properties>
             <build>
