@@ -89,6 +89,7 @@ import picocli.CommandLine.Spec;
             "  minidote bench",
             "  minidote bench --short --workloads session,queue --depths 16",
             "  minidote bench --only sweep --workloads hash,zadd --beside ./valkey-server",
+            "  minidote bench --only sites --beside ./keydb-server",
             "  minidote bench --quick                  only shows that everything runs",
             "  minidote bench --folder ./results",
             "  minidote bench --markdown docs/performance/results.md",
@@ -185,7 +186,10 @@ public final class BenchCommand implements PluginCommand {
             names = "--beside",
             paramLabel = "PROGRAM",
             split = ",",
-            description = "The peers (default: valkey-server and redis-server on the PATH).")
+            description =
+                    "The peers (default: valkey-server and redis-server on the PATH). Three"
+                            + " servers of keydb-server run as active replicas, which all take"
+                            + " writes.")
     private List<String> peers = List.of();
 
     @Option(

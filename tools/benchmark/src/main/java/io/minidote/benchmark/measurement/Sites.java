@@ -19,13 +19,19 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 
 /// The everyday workloads at three distant sites: three nodes that all take writes, beside a
-/// primary with two replicas. It counts the processor time of all three servers, compilers and
-/// garbage collection included, until each has every write.
+/// primary with two replicas, or three active replicas of KeyDB. It counts the processor time of
+/// all three servers, compilers and garbage collection included, until each has every write.
 public record Sites() implements Measurement {
 
     static final int SERVERS = 3;
     static final Target LOWEST = new Target.AtLeast(0.45);
     private static final Target MEAN = new Target.AtLeast(0.7);
+
+    /// The targets if all servers of each peer take writes, too.
+    private static final Target LOWEST_OF_EQUALS = new Target.AtLeast(0.85);
+
+    private static final Target MEAN_OF_EQUALS = new Target.AtLeast(1.1);
+
     private static final List<Integer> USUAL_DEPTHS = List.of(16);
 
     @Override
@@ -40,6 +46,9 @@ public record Sites() implements Measurement {
         try (var links = new SlowLinks(bench.choice().roundTrip().dividedBy(2));
                 var group =
                         Group.start(bench, bench.besidePeers(new Minidote()), SERVERS, links::to)) {
+            var areEqual = group.systems().stream().allMatch(each -> each.writers() == SERVERS);
+            var mean = areEqual ? MEAN_OF_EQUALS : MEAN;
+            var lowest = areEqual ? LOWEST_OF_EQUALS : LOWEST;
             for (var workload : workloads(bench)) {
                 // The first workload also compiles the code that all have in common.
                 var warmUp =
@@ -50,20 +59,21 @@ public record Sites() implements Measurement {
                         warmUp = bench.scale().warmUp();
                         costs.computeIfAbsent(depth, _ -> new ArrayList<>())
                                 .add(measured.getFirst());
-                        Efficiency.of(measured.getFirst(), LOWEST).ifPresent(rows::add);
+                        Efficiency.of(measured.getFirst(), lowest).ifPresent(rows::add);
                         rows.addAll(measured);
                     }
                 }
             }
+            costs.forEach((depth, ofDepth) ->
+                    rows.addAll(
+                            Efficiency.summary(
+                                    "%d ms apart, depth %d"
+                                            .formatted(
+                                                    bench.choice().roundTrip().toMillis(), depth),
+                                    ofDepth,
+                                    mean,
+                                    lowest)));
         }
-        costs.forEach((depth, ofDepth) ->
-                rows.addAll(
-                        Efficiency.summary(
-                                "%d ms apart, depth %d"
-                                        .formatted(bench.choice().roundTrip().toMillis(), depth),
-                                ofDepth,
-                                MEAN,
-                                LOWEST)));
         return rows;
     }
 

@@ -82,7 +82,7 @@ public final class Workbench implements AutoCloseable {
         return choice;
     }
 
-    /// The servers of Valkey and Redis that were named or found.
+    /// The servers of Valkey, Redis and KeyDB that were named or found.
     public List<Contender> peers() {
         return peers;
     }

@@ -18,10 +18,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
-/// Redis or Valkey with its append-only file: a primary, and replicas of it where more than one
-/// server is asked for.
+/// Redis, Valkey or KeyDB with its append-only file. Several servers are a primary and its
+/// replicas; those of KeyDB are active replicas, which all take writes.
 ///
 /// It writes no snapshots.
 ///
@@ -69,8 +70,53 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
     @Override
     public String guarantee() {
         return fsync.meaning
-                + "; only a primary takes writes; replicas show an earlier state of the primary, and"
-                + " a failover may lose what was acknowledged";
+                + (isKeyDb()
+                        ? "; all servers take writes, and repeat the commands of the others;"
+                                + " concurrent writes of a key may leave them different"
+                        : "; only a primary takes writes; replicas show an earlier state of the"
+                                + " primary, and a failover may lose what was acknowledged");
+    }
+
+    private boolean isKeyDb() {
+        return name.startsWith("KeyDB") || Path.of(program).endsWith("keydb-server");
+    }
+
+    /// How many of these servers take writes.
+    int writers(int servers) {
+        return isKeyDb() ? servers : 1;
+    }
+
+    /// The command line of a server, which follows all writers but itself.
+    ///
+    /// @param writers the ports at which the first servers are reached
+    List<String> command(int index, int port, Path data, List<Integer> writers) {
+        var command = new ArrayList<>(List.of(program));
+        BiConsumer<String, Object> flag =
+                (option, value) -> command.addAll(List.of("--" + option, value.toString()));
+        flag.accept("port", port);
+        flag.accept("bind", NodePlace.HOST);
+        flag.accept("dir", data);
+        flag.accept("daemonize", "no");
+        flag.accept("save", "");
+        flag.accept("appendonly", "yes");
+        flag.accept("appendfsync", fsync.word);
+        flag.accept("repl-diskless-sync-delay", 0);
+        flag.accept("auto-aof-rewrite-percentage", rewrites ? 100 : 0);
+        if (isKeyDb()) {
+            flag.accept("enable-motd", "no"); // it would fetch a message from the internet
+            flag.accept("server-threads", 1);
+        }
+        if (writers.size() > 1) { // KeyDB needs these before a second --replicaof
+            flag.accept("active-replica", "yes");
+            flag.accept("multi-master", "yes");
+            flag.accept("multi-master-no-forward", "yes");
+        }
+        for (var i = 0; i < writers.size(); i++) {
+            if (i != index) {
+                command.addAll(List.of("--replicaof", NodePlace.HOST, writers.get(i).toString()));
+            }
+        }
+        return command;
     }
 
     @Override
@@ -86,9 +132,11 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
     public Started start(Path folder, int servers, Route route) throws IOException {
         var started = new Servers(this, folder, FreePorts.find(servers));
         try {
-            var primary = route.to(started.port());
+            for (var port : started.ports.subList(0, writers(servers))) {
+                started.writers.add(route.to(port));
+            }
             for (var i = 0; i < servers; i++) {
-                started.add(i, primary);
+                started.add(i);
             }
         } catch (IOException | RuntimeException failed) {
             started.close();
@@ -109,6 +157,10 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
         private final String name;
         private final List<Launch> launches = new ArrayList<>();
         private final List<Integer> ports;
+
+        /// The ports at which the servers reach those that take writes.
+        private final List<Integer> writers = new ArrayList<>();
+
         private final List<Process> processes = new ArrayList<>();
         private final List<Path> logs = new ArrayList<>();
         private final Thread last = new Thread(this::stop, "stop-redis");
@@ -121,35 +173,11 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
             Runtime.getRuntime().addShutdownHook(last);
         }
 
-        /// Starts the server with this number; all but the first follow the first.
-        void add(int index, int primary) throws IOException {
+        /// Starts the server with this number.
+        void add(int index) throws IOException {
             var data = Files.createDirectories(folder.resolve("r" + (index + 1)));
             var log = folder.resolve("r%d.log".formatted(index + 1));
-            var command =
-                    new ArrayList<>(
-                            List.of(
-                                    redis.program,
-                                    "--port",
-                                    Integer.toString(ports.get(index)),
-                                    "--bind",
-                                    NodePlace.HOST,
-                                    "--dir",
-                                    data.toString(),
-                                    "--daemonize",
-                                    "no",
-                                    "--save",
-                                    "",
-                                    "--appendonly",
-                                    "yes",
-                                    "--appendfsync",
-                                    redis.fsync.word,
-                                    "--repl-diskless-sync-delay",
-                                    "0",
-                                    "--auto-aof-rewrite-percentage",
-                                    redis.rewrites ? "100" : "0"));
-            if (index > 0) {
-                command.addAll(List.of("--replicaof", NodePlace.HOST, Integer.toString(primary)));
-            }
+            var command = redis.command(index, ports.get(index), data, writers);
             logs.add(log);
             var builder =
                     new ProcessBuilder(command)
@@ -171,7 +199,7 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
 
         @Override
         public int writers() {
-            return 1;
+            return writers.size();
         }
 
         @Override
@@ -184,7 +212,7 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
             for (var i = 0; i < ports.size(); i++) {
                 // A replica is there once it follows: until then it would answer, with nothing.
                 var sign = i == 0 ? "role:master" : "master_link_status:up";
-                await(i, sign);
+                await(i, writers() > 1 ? "master_global_link_status:up" : sign);
             }
         }
 
@@ -242,7 +270,7 @@ public record Redis(String name, String program, Fsync fsync, boolean rewrites)
         @Override
         public void addServer() throws IOException {
             ports.addAll(FreePorts.find(1));
-            add(ports.size() - 1, port());
+            add(ports.size() - 1);
         }
 
         /// Writes its file anew.
