@@ -65,6 +65,9 @@ public final class Outgoing {
     /// Encoded replies that are not flushed yet.
     private ByteBuf out = Unpooled.EMPTY_BUFFER;
 
+    /// The capacity of the next buffer, which follows the latest output: growing copies a buffer.
+    private int capacity = FIRST_OUT;
+
     /// Messages that are not encoded yet.
     private final Queue<Message> messages = new ConcurrentLinkedQueue<>();
 
@@ -225,7 +228,7 @@ public final class Outgoing {
     private ByteBuf buffer() {
         if (out == Unpooled.EMPTY_BUFFER) {
             var free = kept.take();
-            out = free.isPresent() ? free.get() : channel.alloc().ioBuffer(FIRST_OUT);
+            out = free.isPresent() ? free.get() : channel.alloc().ioBuffer(capacity);
         }
         return out;
     }
@@ -274,6 +277,7 @@ public final class Outgoing {
             var full = out;
             out = Unpooled.EMPTY_BUFFER;
             var bytes = full.readableBytes();
+            capacity = Math.clamp(2L * Integer.highestOneBit(bytes), FIRST_OUT, FLUSH_AT / 4);
             if (kept.send(full)) {
                 door.counters().bytesOut.add(bytes);
             } else {
