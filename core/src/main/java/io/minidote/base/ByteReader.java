@@ -25,6 +25,9 @@ public class ByteReader {
     private boolean isDistrusted;
     private IntConsumer beforeElements = _ -> {};
 
+    /// Counts up to this one are not passed to [#beforeElements].
+    protected int uncheckedUpTo = -1;
+
     public ByteReader(Bytes bytes) {
         this.bytes = bytes;
         array = bytes.array();
@@ -154,13 +157,20 @@ public class ByteReader {
         if (count < 0 || count > most) {
             throw tooLarge(start, "a count of " + what, most, count);
         }
-        beforeElements.accept((int) count);
+        if (count > uncheckedUpTo) {
+            beforeElements.accept((int) count);
+        }
         return (int) count;
     }
 
     /// Passes each count to `check` before its elements are read.
     public void checkCounts(IntConsumer check) {
         beforeElements = check;
+    }
+
+    /// Passes elements to that check which no count has announced.
+    public void checkCount(int count) {
+        beforeElements.accept(count);
     }
 
     private MalformedBytes tooLarge(int start, String what, long most, long value) {

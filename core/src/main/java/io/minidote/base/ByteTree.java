@@ -101,7 +101,14 @@ public final class ByteTree implements Weighed {
 
     /// Shows all entries sorted by name, and those of one name by value.
     public void forEachByName(Consumer<TreeEntry> action) {
-        NameOrder.forEach(this, action);
+        for (var entries = byName(); entries.hasNext(); ) {
+            action.accept(entries.next());
+        }
+    }
+
+    /// The same on demand. An entry is valid until the next one is requested.
+    public Iterator<TreeEntry> byName() {
+        return NameOrder.of(this);
     }
 
     /// Reads the entries in the order of ranks, each when it is requested.

@@ -56,7 +56,9 @@ public enum Capability {
     LEADER_REMOVES(5),
 
     /// Forwarding within sites, reports of changes, and reports through third members.
-    ROUTES(6);
+    ROUTES(6),
+    /// A reset takes no memory for each incremented element that it names.
+    HIDDEN_TRACES(6);
 
     private final int level;
 

@@ -1,6 +1,8 @@
 package io.minidote.base;
 
-import java.util.function.Consumer;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.stream.IntStream;
 
 /// Visits the entries of a [ByteTree] in the order of their names.
 ///
@@ -39,18 +41,17 @@ final class NameOrder {
         TreeBranch.forEachLeaf(tree.root, this::classify);
     }
 
-    static void forEach(ByteTree tree, Consumer<TreeEntry> action) {
+    static Iterator<TreeEntry> of(ByteTree tree) {
         var count = Math.min(MOST_RANGES, tree.size() / RANGE);
         if (count <= 1) {
             var all = new SortedEntries(tree.size(), false);
             TreeBranch.forEachLeaf(tree.root, all::add);
-            visit(all, tree.size(), action);
-            return;
+            return visit(all, tree.size());
         }
         var order = new NameOrder(tree, count);
-        for (var range = 0; range < count; range++) {
-            visit(order.collect(range), order.sizes[range], action);
-        }
+        return Iterators.flatMap(
+                IntStream.range(0, count).iterator(),
+                range -> visit(order.collect(range), order.sizes[range]));
     }
 
     private void classify(byte[] leaf) {
@@ -82,17 +83,27 @@ final class NameOrder {
         return entries;
     }
 
-    private static void visit(SortedEntries entries, int size, Consumer<TreeEntry> action) {
+    private static Iterator<TreeEntry> visit(SortedEntries entries, int size) {
         if (size == 0) {
-            return;
+            return Collections.emptyIterator();
         }
         entries.sort();
         var entry = new TreeEntry(entries.leaf(0), 0);
-        for (var i = 0; i < size; i++) {
-            entries.expect(i);
-            entry.leaf = entries.leaf(i);
-            entry.index = entries.index(i);
-            action.accept(entry);
-        }
+        return new Iterator<>() {
+            private int rank;
+
+            @Override
+            public boolean hasNext() {
+                return rank < size;
+            }
+
+            @Override
+            public TreeEntry next() {
+                entries.expect(rank);
+                entry.leaf = entries.leaf(rank);
+                entry.index = entries.index(rank++);
+                return entry;
+            }
+        };
     }
 }

@@ -2,10 +2,14 @@ package io.minidote.clock;
 
 import io.minidote.base.ByteReader;
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
+import io.minidote.base.LazyList;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -17,6 +21,9 @@ public final class CausalReader extends ByteReader {
 
     /// A value may lie in another that lies in another, and so on, so deep.
     public static final int DEEPEST = 32;
+
+    private static final int LAZY_FROM = 1_024;
+    private static final int SHORT_LIST = 64;
 
     private int depth;
 
@@ -222,19 +229,84 @@ public final class CausalReader extends ByteReader {
             return List.of(read.apply(this)); // and most others
         }
         var values = new ArrayList<T>(Math.min(count, 16));
-        values.add(read.apply(this));
-        var before = key.apply(values.getFirst());
-        for (var i = 1; i < count; i++) {
+        readAscending(count, what, read, key, values::add);
+        return values;
+    }
+
+    private <T, K extends Comparable<K>> void readAscending(
+            int count,
+            String what,
+            Function<CausalReader, T> read,
+            Function<T, K> key,
+            Consumer<T> action) {
+        K before = null;
+        for (var i = 0; i < count; i++) {
             var start = position();
             var value = read.apply(this);
             var next = key.apply(value);
-            if (before.compareTo(next) >= 0) {
+            if (before != null && before.compareTo(next) >= 0) {
                 throw malformed(start, what + " in ascending order", before + " before " + next);
             }
-            values.add(value);
+            action.accept(value);
             before = next;
         }
-        return values;
+    }
+
+    /// The same, but many values are only checked: the result reads them again from these bytes.
+    /// They take no memory, so [#checkCounts] does not learn of them and of their short lists.
+    ///
+    /// @param checked receives each of so many values
+    public <T, K extends Comparable<K>> List<T> readLazily(
+            String what, Function<CausalReader, T> read, Function<T, K> key, Consumer<T> checked) {
+        var start = position();
+        var count = (int) readVarint(remaining(), "a count of " + what);
+        if (count < LAZY_FROM) {
+            returnTo(start);
+            return readAscending(what, read, key);
+        }
+        var known = new ReplicaNumbers();
+        var _ = known.extendTo(replicas);
+        var bytes = all();
+        var from = position();
+        var outer = uncheckedUpTo;
+        uncheckedUpTo = SHORT_LIST;
+        readAscending(count, what, read, key, checked);
+        uncheckedUpTo = outer;
+        return new Encoded<>(bytes, from, count, known, read);
+    }
+
+    private static final class Encoded<T> extends LazyList<T> {
+        private final Bytes bytes;
+        private final int from;
+        private final int count;
+        private final ReplicaNumbers known;
+        private final Function<CausalReader, T> read;
+
+        Encoded(
+                Bytes bytes,
+                int from,
+                int count,
+                ReplicaNumbers known,
+                Function<CausalReader, T> read) {
+            this.bytes = bytes;
+            this.from = from;
+            this.count = count;
+            this.known = known;
+            this.read = read;
+        }
+
+        @Override
+        public int size() {
+            return count;
+        }
+
+        @Override
+        public Iterator<T> iterator() {
+            var in = new CausalReader(bytes, known.fork());
+            in.returnTo(from);
+            var left = new int[] {count};
+            return Iterators.until(() -> left[0]-- > 0 ? read.apply(in) : null);
+        }
     }
 
     /// Dots, as [CausalWriter#writeDots] wrote them.

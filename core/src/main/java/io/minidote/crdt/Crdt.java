@@ -57,6 +57,12 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return 0;
     }
 
+    /// An estimate of the bytes of memory that a reset takes for them while it runs, without the
+    /// times to live of fields.
+    default long memoryOfReset() {
+        return 0;
+    }
+
     /// The number of elements that a removal passes in a few milliseconds.
     int SOME = 1_024;
 

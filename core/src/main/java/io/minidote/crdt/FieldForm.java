@@ -5,6 +5,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.DotSet;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.entries.EntryBase;
@@ -125,7 +126,13 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
 
     @Override
     public boolean isTrace(Crdt<?, ?, ?> object) {
-        return object instanceof StringValue string && !string.exists();
+        return (object instanceof StringValue || object instanceof ResettableCounter)
+                && !object.exists();
+    }
+
+    @Override
+    public Crdt<?, ?, ?> stabilize(Crdt<?, ?, ?> object, VectorClock stable) {
+        return object.stabilize(stable);
     }
 
     @Override

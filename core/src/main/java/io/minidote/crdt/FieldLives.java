@@ -7,7 +7,6 @@ import io.minidote.crdt.RecursiveResetMap.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /// Adapts the operations on a map to the times to live of its strings.
 public record FieldLives(RecursiveResetMap map) {
@@ -140,22 +139,15 @@ public record FieldLives(RecursiveResetMap map) {
                 && due.getAsLong() <= time.millis();
     }
 
-    /// A time to live that has already ended is reset, not left behind.
-    List<Field.Effect<?, ?, ?>> leave(List<Field.Effect<?, ?, ?>> resets, HybridTime time) {
-        var left = new ArrayList<Field.Effect<?, ?, ?>>(resets.size());
-        for (var reset : resets) {
-            var name = reset.field().key();
-            var due =
-                    reset.field().type() == Expiry.TYPE
-                            ? map.get(new Field<>(name, Expiry.TYPE)).due()
-                            : OptionalLong.empty();
-            left.add(
-                    due.isPresent() && due.getAsLong() > time.millis()
-                            ? new Field.Effect<>(
-                                    new Field<>(name, Expiry.TYPE),
-                                    new Expiry.Operation.Leave(due.getAsLong()))
-                            : reset);
+    /// Leaves the time to live behind that a reset would drop, unless it has already ended.
+    Field.Effect<?, ?, ?> leave(Field.Effect<?, ?, ?> reset, HybridTime time) {
+        if (reset.field().type() != Expiry.TYPE) {
+            return reset;
         }
-        return left;
+        var field = new Field<>(reset.field().key(), Expiry.TYPE);
+        var due = map.get(field).due();
+        return due.isPresent() && due.getAsLong() > time.millis()
+                ? new Field.Effect<>(field, new Expiry.Operation.Leave(due.getAsLong()))
+                : reset;
     }
 }

@@ -1,16 +1,20 @@
 package io.minidote.crdt;
 
+import io.minidote.base.LazyList;
 import io.minidote.base.Quota;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.HidingReset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Resets objects of [Fields], and drops what the resets leave once they are stable.
 ///
@@ -21,53 +25,69 @@ record FieldResets(Fields base, boolean dropsLives) {
         this(base, false);
     }
 
+    /// Whether the reset of many such fields hides their traces.
+    static boolean isHideable(Field<?, ?, ?> field) {
+        return field.type() == StringValue.TYPE || field.type() == ResettableCounter.TYPE;
+    }
+
     List<Field.Effect<?, ?, ?>> prepareResets(Collection<Field<?, ?, ?>> fields, ReplicaId self) {
         var resets = new ArrayList<Field.Effect<?, ?, ?>>();
         for (var field : fields) {
-            addReset(field, base.objects().get(field), self, resets);
+            var reset = prepareReset(field, base.objects().get(field), self);
+            if (reset != null) {
+                resets.add(reset);
+            }
         }
         return resets;
     }
 
-    /// Adds the effect that undoes all updates of a field that this replica has seen, if it has
-    /// any.
+    /// The effect that undoes all updates of a field that this replica has seen, if it has any.
     @SuppressWarnings("unchecked") // a field is stored with an object of its type
-    private <S extends Crdt<S, O, E>, O, E> void addReset(
-            Field<S, O, E> field,
-            Crdt<?, ?, ?> object,
-            ReplicaId self,
-            List<Field.Effect<?, ?, ?>> resets) {
+    private <S extends Crdt<S, O, E>, O, E> Field.@Nullable Effect<?, ?, ?> prepareReset(
+            Field<S, O, E> field, Crdt<?, ?, ?> object, ReplicaId self) {
         var reset = field.type().reset();
-        if (reset.isPresent()
-                && !base.isHidden(field)
-                && ((S) object).prepare(reset.get(), self)
-                        instanceof Prepared.Effect<E>(var effect)) {
-            resets.add(new Field.Effect<>(field, effect));
-        }
+        return reset.isPresent()
+                        && !base.isHidden(field)
+                        && ((S) object).prepare(reset.get(), self)
+                                instanceof Prepared.Effect<E>(var effect)
+                ? new Field.Effect<>(field, effect)
+                : null;
     }
 
     /// The resets of the fields that [#clear] would not empty without one, in ascending order.
-    List<Field.Effect<?, ?, ?>> prepareClear(ReplicaId self) {
+    List<Field.Effect<?, ?, ?>> prepareClear(
+            ReplicaId self, UnaryOperator<Field.Effect<?, ?, ?>> adapt) {
         if (dropsLives && base.objects().resets().countNamed() == base.dues().dues().size()) {
             return List.of();
         }
-        var resets = new ArrayList<Field.Effect<?, ?, ?>>();
-        base.objects()
+        return base.objects()
                 .resets()
-                .forEachNamed((field, object) -> {
-                    if (!dropsLives || field.type() != Expiry.TYPE) {
-                        addReset(field, object, self, resets);
-                    }
+                .<Field.Effect<?, ?, ?>>name((field, object) -> {
+                    var reset =
+                            dropsLives && field.type() == Expiry.TYPE
+                                    ? null
+                                    : prepareReset(field, object, self);
+                    return reset == null ? null : adapt.apply(reset);
                 });
-        resets.sort(Comparator.comparing(Field.Effect::field));
-        return resets;
     }
 
     /// Applies resets, and removes from all strings the assignments and edits that their stamp has
     /// seen. Only the remaining objects are written.
     Fields clear(List<Field.Effect<?, ?, ?>> resets, Stamp stamp) {
-        if (resets.stream().anyMatch(reset -> reset.field().type() == Deletions.TYPE)) {
+        if (!(resets instanceof LazyList<?>)
+                && resets.stream().anyMatch(reset -> reset.field().type() == Deletions.TYPE)) {
             return new FieldResets(base.apply(resets, stamp), dropsLives).clear(List.of(), stamp);
+        }
+        if (base.objects().resets().hides(resets)) {
+            var result =
+                    new HidingReset<>(
+                                    base.objects(),
+                                    stamp,
+                                    new Rule(this, stamp),
+                                    Fields.NONE,
+                                    FieldEditor::change)
+                            .apply(resets);
+            return result.rest().with(result.hidden());
         }
         if (base.objects().isSparse()) {
             var rest = base.apply(resets, stamp);
@@ -91,13 +111,49 @@ record FieldResets(Fields base, boolean dropsLives) {
             while (!others.isEmpty() && others.element().getKey().compareTo(reset.field()) < 0) {
                 add(others.remove(), editor);
             }
-            var object = withoutSeen(applied(reset, stamp), stamp);
+            var object = withoutSeen(applied(reset, base.find(reset.field()), stamp), stamp);
             if (!FieldForm.ANY.isNothing(reset.field(), object)) {
                 add(Map.entry(reset.field(), object), editor);
             }
         }
         others.forEach(each -> add(each, editor));
         return editor.build();
+    }
+
+    private record Rule(FieldResets resets, Stamp stamp)
+            implements HidingReset.Rule<Field<?, ?, ?>, Crdt<?, ?, ?>, Field.Effect<?, ?, ?>> {
+        @Override
+        public Field<?, ?, ?> key(Field.Effect<?, ?, ?> named) {
+            return named.field();
+        }
+
+        @Override
+        public Crdt<?, ?, ?> reset(Crdt<?, ?, ?> object, Field.@Nullable Effect<?, ?, ?> named) {
+            return resets.withoutSeen(
+                    named == null || resets.base.isDeleted(named.field(), stamp)
+                            ? object
+                            : applied(named, object, stamp),
+                    stamp);
+        }
+
+        @Override
+        public UnaryOperator<Crdt<?, ?, ?>> guess() {
+            return guessing(stamp);
+        }
+    }
+
+    private static UnaryOperator<Crdt<?, ?, ?>> guessing(Stamp stamp) {
+        return object ->
+                switch (object) {
+                    case StringValue string ->
+                            string.apply(
+                                    new StringValue.Effect.Reset(
+                                            string.adjusted().totals().seenBy(stamp)),
+                                    stamp);
+                    case ResettableCounter(var totals) ->
+                            new ResettableCounter(totals.without(totals.seenBy(stamp), stamp));
+                    default -> object;
+                };
     }
 
     /// The remains of the fields that have no reset, in ascending order.
@@ -141,8 +197,10 @@ record FieldResets(Fields base, boolean dropsLives) {
         return editor.build();
     }
 
-    private <S extends Crdt<S, O, E>, O, E> S applied(Field.Effect<S, O, E> effect, Stamp stamp) {
-        return base.find(effect.field()).apply(effect.effect(), stamp);
+    @SuppressWarnings("unchecked") // a field is stored with an object of its type
+    private static <S extends Crdt<S, O, E>, O, E> Crdt<?, ?, ?> applied(
+            Field.Effect<S, O, E> effect, Crdt<?, ?, ?> object, Stamp stamp) {
+        return ((S) object).apply(effect.effect(), stamp);
     }
 
     private Crdt<?, ?, ?> withoutSeen(Crdt<?, ?, ?> object, Stamp stamp) {
@@ -157,9 +215,9 @@ record FieldResets(Fields base, boolean dropsLives) {
     /// See [Crdt#stabilize].
     Fields stabilize(VectorClock stable, Quota quota) {
         if (base.objects().size() > quota.left() || !base.objects().isMostlyDue(stable)) {
-            return base.change(
-                    base.objects().awaiting(stable, quota),
-                    (_, object) -> object.stabilize(stable, quota));
+            var due = new LinkedHashSet<>(base.objects().awaiting(stable, quota));
+            return base.with(base.objects().hidden().sweep(stable, quota, due))
+                    .change(due, (_, object) -> object.stabilize(stable, quota));
         }
         var left = new ArrayList<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>>();
         quota.spend(base.objects().size());

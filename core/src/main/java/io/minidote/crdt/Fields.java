@@ -17,6 +17,7 @@ import io.minidote.crdt.entries.EntryImage;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryReader;
 import io.minidote.crdt.entries.FieldExpiryIndex;
+import io.minidote.crdt.entries.HiddenTraces;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
@@ -32,12 +33,14 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.Spliterators;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -87,6 +90,15 @@ record Fields(
 
     StringValue string(Bytes name) {
         return find(new Field<>(name, StringValue.TYPE));
+    }
+
+    /// The same objects beside other hidden traces.
+    @SuppressWarnings("ReferenceEquality")
+    Fields with(HiddenTraces<Field<?, ?, ?>, Crdt<?, ?, ?>> hidden) {
+        var changed = objects.with(hidden);
+        return changed == objects
+                ? this
+                : changed.size() == 0 ? NONE : new Fields(changed, shown, strings, dues);
     }
 
     // --- expiry
@@ -290,6 +302,9 @@ record Fields(
         if (objects.equals(other.objects)) {
             return this;
         }
+        if (objects.hidesFarLess(other.objects)) {
+            return other.merge(theirs, this, mine, room);
+        }
         var here = withoutStrings(other.deletedBeyond(mine).keySet());
         var there = other.withoutStrings(deletedBeyond(theirs).keySet());
         return here.objects.merge(
@@ -367,10 +382,13 @@ record Fields(
 
     /// See [Crdt#withoutUndone].
     Fields withoutUndone(Set<ReplicaId> origins, VectorClock known) {
-        return change(awaiting(known), (_, object) -> object.withoutUndone(origins, known));
+        var fixed = objects.hidden().isEmpty() ? origins : new TreeSet<>(origins);
+        UnaryOperator<Crdt<?, ?, ?>> rule = object -> object.withoutUndone(fixed, known);
+        return with(objects.hidden().reduce(known, rule))
+                .change(awaiting(known), (_, object) -> rule.apply(object));
     }
 
-    /// The fields with metadata that waits for an event in `stable`.
+    /// The fields with metadata that waits for an event in `stable`, except hidden traces.
     Set<Field<?, ?, ?>> awaiting(VectorClock stable) {
         return objects.awaiting(stable);
     }
@@ -381,7 +399,7 @@ record Fields(
 
     /// All fields in ascending order, including those that clients do not see.
     List<Field<?, ?, ?>> fields() {
-        return fields(objects.tree());
+        return objects.hidden().isEmpty() ? fields(objects.tree()) : stream().sorted().toList();
     }
 
     /// The same, perhaps without removed strings.
@@ -450,9 +468,9 @@ record Fields(
         return field.type() == Expiry.TYPE && !string(field.key()).exists();
     }
 
-    /// All fields in the order of their places, without a copy.
+    /// All fields in no order of meaning, without a copy.
     Iterator<Field<?, ?, ?>> unsorted() {
-        return objects.tree().iterator(objects::key);
+        return objects.keys();
     }
 
     Stream<Field<?, ?, ?>> stream() {

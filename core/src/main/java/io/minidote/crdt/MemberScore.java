@@ -5,6 +5,7 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.DotSet;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.ScoredSet.Given;
 import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.Codes;
@@ -117,6 +118,11 @@ record MemberScore(Adjusted<Given> adjusted, double shown) implements Weighed {
         @Override
         public DotSet awaitsStability(MemberScore score) {
             return score.adjusted.awaitsStability(ConcurrentScores.beaten(score.adjusted));
+        }
+
+        @Override
+        public MemberScore stabilize(MemberScore score, VectorClock stable) {
+            return of(ScoreEditor.stabilize(score.adjusted, stable));
         }
 
         @Override

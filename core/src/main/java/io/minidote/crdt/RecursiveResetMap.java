@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
+import io.minidote.base.LazyList;
 import io.minidote.base.NullCheck;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
@@ -13,6 +14,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.EntryResets;
 import io.minidote.crdt.entries.EntryUndo;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +29,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /// A map of objects of any type that can be reset, including maps. Removing a field resets the
@@ -125,14 +128,14 @@ public record RecursiveResetMap(Fields fields)
         /// @param resets of the fields that have more than these, in their order
         record Clear(List<Field.Effect<?, ?, ?>> resets) implements Effect {
             public Clear {
-                resets = List.copyOf(resets);
+                resets = LazyList.copyOf(resets);
             }
         }
 
         /// A [Clear] that also drops the times to live that its stamp has seen.
         record ClearWithLives(List<Field.Effect<?, ?, ?>> resets) implements Effect {
             public ClearWithLives {
-                resets = List.copyOf(resets);
+                resets = LazyList.copyOf(resets);
             }
         }
 
@@ -161,8 +164,8 @@ public record RecursiveResetMap(Fields fields)
     private static List<Bytes> names(
             List<Field.Effect<?, ?, ?>> effects, Predicate<Field<?, ?, ?>> wanted) {
         var names = new ArrayList<Bytes>();
-        for (var i = 0; i < effects.size(); i++) {
-            var field = effects.get(i).field();
+        for (var effect : effects) {
+            var field = effect.field();
             if (wanted.test(field) && (names.isEmpty() || !names.getLast().equals(field.key()))) {
                 names.add(field.key());
             }
@@ -187,6 +190,11 @@ public record RecursiveResetMap(Fields fields)
                 .map(Field::key)
                 .distinct()
                 .toList();
+    }
+
+    /// The number of removed objects that [#stringsAwaiting] leaves out, because they are many.
+    public int hiddenTraces() {
+        return fields.objects().hidden().size();
     }
 
     // --- expiry
@@ -321,7 +329,8 @@ public record RecursiveResetMap(Fields fields)
             case Operation.ResetWithLives() ->
                     Prepared.as(
                             new Effect.ClearWithLives(
-                                    new FieldResets(fields, true).prepareClear(self)));
+                                    new FieldResets(fields, true)
+                                            .prepareClear(self, reset -> reset)));
             case Operation.Delete(var gone) ->
                     Prepared.as(
                             new Effect.Remove(
@@ -333,7 +342,8 @@ public record RecursiveResetMap(Fields fields)
             case Operation.Leave(var removal, var time) ->
                     prepare(removal, self)
                                     instanceof Prepared.Effect<Effect>(Effect.Remove(var all))
-                            ? Prepared.as(new Effect.Remove(new FieldLives(this).leave(all, time)))
+                            ? Prepared.as(
+                                    new Effect.Remove(all.stream().map(leaving(time)).toList()))
                             : Prepared.nothing();
         };
     }
@@ -346,12 +356,13 @@ public record RecursiveResetMap(Fields fields)
                 || size() <= MOST_NAMED) {
             return prepare(operation, self);
         }
-        var resets = new FieldResets(fields).prepareClear(self);
-        return Prepared.as(
-                new Effect.Clear(
-                        operation instanceof Operation.Leave(_, var time)
-                                ? new FieldLives(this).leave(resets, time)
-                                : resets));
+        UnaryOperator<Field.Effect<?, ?, ?>> adapt =
+                operation instanceof Operation.Leave(_, var time) ? leaving(time) : reset -> reset;
+        return Prepared.as(new Effect.Clear(new FieldResets(fields).prepareClear(self, adapt)));
+    }
+
+    private UnaryOperator<Field.Effect<?, ?, ?>> leaving(HybridTime time) {
+        return reset -> new FieldLives(this).leave(reset, time);
     }
 
     @Override
@@ -362,6 +373,16 @@ public record RecursiveResetMap(Fields fields)
     @Override
     public long namedByReset() {
         return fields.objects().resets().countNamed();
+    }
+
+    @Override
+    public long memoryOfReset() {
+        return fields.objects()
+                .resets()
+                .memory(field ->
+                        FieldResets.isHideable(field) || field.type() == Expiry.TYPE
+                                ? 0
+                                : EntryResets.ELEMENT);
     }
 
     /// The part of [#namedByReset] that [Operation.ResetWithLives] does not name.

@@ -121,13 +121,34 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
         if (kind == UPDATE) {
             return new Effect.Update(Field.readEffect(in));
         }
+        if (kind == REMOVE) {
+            return new Effect.Remove(
+                    in.readAscending("fields", Field::readEffect, Field.Effect::field));
+        }
+        return kind == CLEAR
+                ? new Effect.Clear(readResets(in))
+                : new Effect.ClearWithLives(readResets(in));
+    }
+
+    /// A list with a winning deletion is never lazy: see [FieldResets#clear].
+    private static List<Field.Effect<?, ?, ?>> readResets(CausalReader in) {
+        var deletes = new boolean[1];
         List<Field.Effect<?, ?, ?>> resets =
-                in.readAscending("fields", Field::readEffect, Field.Effect::field);
-        return switch (kind) {
-            case REMOVE -> new Effect.Remove(resets);
-            case CLEAR -> new Effect.Clear(resets);
-            default -> new Effect.ClearWithLives(resets);
-        };
+                in.readLazily(
+                        "fields",
+                        Field::readEffect,
+                        Field.Effect::field,
+                        reset -> {
+                            deletes[0] |= reset.field().type() == Deletions.TYPE;
+                            if (!FieldResets.isHideable(reset.field())) {
+                                in.checkCount(1);
+                            }
+                        });
+        if (!deletes[0]) {
+            return resets;
+        }
+        in.checkCount(resets.size());
+        return List.copyOf(resets);
     }
 
     @Override

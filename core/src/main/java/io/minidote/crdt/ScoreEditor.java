@@ -8,11 +8,15 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.ScoredSet.Effect;
 import io.minidote.crdt.ScoredSet.Given;
 import io.minidote.crdt.ScoredSet.Operation;
+import io.minidote.crdt.ScoredSet.Seen;
 import io.minidote.crdt.dots.Adjusted;
+import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryUndo;
+import io.minidote.crdt.entries.HidingReset;
 import io.minidote.crdt.entries.RankEntries;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
@@ -43,6 +47,51 @@ final class ScoreEditor {
         return editor.build();
     }
 
+    static ScoredSet resetHiding(ScoredSet set, List<Seen> increased, Stamp stamp) {
+        var result =
+                new HidingReset<>(
+                                set.members(),
+                                stamp,
+                                new Reset(stamp),
+                                ScoredSet.EMPTY,
+                                ScoreEditor::changeAll)
+                        .apply(increased);
+        return result.rest().with(result.hidden());
+    }
+
+    private record Reset(Stamp stamp) implements HidingReset.Rule<Bytes, MemberScore, Seen> {
+        @Override
+        public Bytes key(Seen named) {
+            return named.member();
+        }
+
+        @Override
+        public MemberScore reset(MemberScore score, @Nullable Seen named) {
+            return MemberScore.of(
+                    score.adjusted().reset(named == null ? List.of() : named.increases(), stamp));
+        }
+
+        @Override
+        public UnaryOperator<MemberScore> guess() {
+            return score ->
+                    MemberScore.of(
+                            score.adjusted().reset(score.adjusted().totals().seenBy(stamp), stamp));
+        }
+    }
+
+    /// An equal set whose [RankEntries] stay right if its hidden traces join the tree of members.
+    static ScoredSet revealNeighbours(ScoredSet set) {
+        var editor = new ScoreEditor(set);
+        for (var member : set.members().hiddenNeighbours()) {
+            if (RankEntries.isLong(member)) {
+                var trace = set.members().get(member);
+                editor.moveLong(member, trace, trace, false);
+                editor.members.put(member, trace, trace);
+            }
+        }
+        return editor.build();
+    }
+
     /// See [Crdt#stabilize].
     static ScoredSet stabilize(ScoredSet set, VectorClock stable, Quota quota) {
         if (set.members().size() <= quota.left() && set.members().isMostlyDue(stable)) {
@@ -56,8 +105,9 @@ final class ScoreEditor {
                                     MemberScore.of(stabilize(score.adjusted(), stable))));
             return rest.build();
         }
-        var left = new ScoreEditor(set);
-        for (var member : set.members().awaiting(stable, quota)) {
+        var due = new LinkedHashSet<>(set.members().awaiting(stable, quota));
+        var left = new ScoreEditor(set.with(set.members().hidden().sweep(stable, quota, due)));
+        for (var member : due) {
             left.change(member, one -> stabilize(one, stable));
         }
         return left.build();

@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
+import io.minidote.base.LazyList;
 import io.minidote.base.NullCheck;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
@@ -19,10 +20,10 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Sums;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryUndo;
+import io.minidote.crdt.entries.HiddenTraces;
 import io.minidote.crdt.entries.RankEntries;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -191,7 +192,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         ///   the stamp tells which adds it had seen
         record Reset(List<Seen> increased) implements Effect {
             public Reset {
-                increased = List.copyOf(increased);
+                increased = LazyList.copyOf(increased);
             }
         }
 
@@ -201,7 +202,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         record Retain(List<Bytes> members, List<Seen> increased) implements Effect {
             public Retain {
                 members = List.copyOf(members);
-                increased = List.copyOf(increased);
+                increased = LazyList.copyOf(increased);
             }
         }
     }
@@ -240,6 +241,15 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     EntryMap<Bytes, MemberScore> members() {
         return members;
+    }
+
+    /// The same members beside other hidden traces.
+    @SuppressWarnings("ReferenceEquality")
+    ScoredSet with(HiddenTraces<Bytes, MemberScore> hidden) {
+        var changed = members.with(hidden);
+        return changed == members
+                ? this
+                : changed.size() == 0 ? EMPTY : new ScoredSet(changed, ranks);
     }
 
     ByteTree ranks() {
@@ -370,21 +380,22 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     @Override
+    public long memoryOfReset() {
+        return members.resets().memory(_ -> 0);
+    }
+
+    @Override
     public Optional<Operation> removalOfSome(int most) {
         var some = members.some(most, size(), (_, score) -> score.exists());
         return some.isEmpty() ? Optional.empty() : Optional.of(new Operation.Remove(some));
     }
 
     private List<Seen> increased() {
-        var increased = new ArrayList<Seen>();
-        members.resets()
-                .forEachNamed((member, score) -> {
-                    if (score.adjusted().totals().live()) {
-                        increased.add(new Seen(member, score.adjusted().totals().seen()));
-                    }
-                });
-        increased.sort(Comparator.comparing(Seen::member));
-        return increased;
+        return members.resets()
+                .name((member, score) ->
+                        score.adjusted().totals().live()
+                                ? new Seen(member, score.adjusted().totals().seen())
+                                : null);
     }
 
     @Override
@@ -467,6 +478,9 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     private ScoredSet reset(List<Seen> increased, Stamp stamp) {
+        if (members.resets().hides(increased)) {
+            return ScoreEditor.resetHiding(this, increased, stamp);
+        }
         var increases = new LinkedHashMap<Bytes, List<OriginTotals.Seen>>();
         increased.forEach(seen -> increases.put(seen.member(), seen.increases()));
         if (members.isSparse()) {
@@ -576,6 +590,9 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
             VectorClock mine, ScoredSet other, VectorClock theirs, LongConsumer room) {
         if (equals(other)) {
             return this;
+        }
+        if (members.hidesFarLess(other.members)) {
+            return other.merge(theirs, this, mine, room);
         }
         return members.merge(
                 other.members,

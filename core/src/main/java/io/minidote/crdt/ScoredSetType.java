@@ -285,13 +285,15 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
                 }
                 yield new Effect.Increase(member, by, begins);
             }
-            case REMOVE -> new Effect.Remove(readSeen(in));
-            case RESET -> new Effect.Reset(readSeen(in));
+            case REMOVE ->
+                    new Effect.Remove(
+                            in.readAscending("members", ScoredSetType::readSeen, Seen::member));
+            case RESET -> new Effect.Reset(readIncreased(in));
             case RETAIN ->
                     new Effect.Retain(
                             in.readAscending(
                                     "members", reader -> reader.readBytes(), member -> member),
-                            readSeen(in));
+                            readIncreased(in));
             default ->
                     new Effect.AddIf(
                             CONDITIONS.get(
@@ -354,13 +356,12 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
         }
     }
 
-    private static List<Seen> readSeen(CausalReader in) {
-        return in.readAscending(
-                "members",
-                reader ->
-                        new Seen(
-                                reader.readBytes(), OriginTotals.readSeen(reader, Codes.Sum.EXACT)),
-                Seen::member);
+    private static Seen readSeen(CausalReader in) {
+        return new Seen(in.readBytes(), OriginTotals.readSeen(in, Codes.Sum.EXACT));
+    }
+
+    private static List<Seen> readIncreased(CausalReader in) {
+        return in.readLazily("members", ScoredSetType::readSeen, Seen::member, _ -> {});
     }
 
     @Override
@@ -401,8 +402,9 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     @Override
     public void writeImage(ScoredSet state, ImageWriter image) {
-        EntryImage.write(state.members(), image);
-        image.tree(state.ranks());
+        var set = state.members().hidden().isEmpty() ? state : ScoreEditor.revealNeighbours(state);
+        EntryImage.write(set.members(), image);
+        image.tree(set.ranks());
     }
 
     @Override

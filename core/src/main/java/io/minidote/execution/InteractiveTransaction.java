@@ -84,8 +84,7 @@ public final class InteractiveTransaction implements Writing {
         builder =
                 new TransactionBuilder(
                         new OfView(view),
-                        new Surroundings(
-                                _ -> true, null, () -> false, named -> ResetRoom.fits(room, named)),
+                        new Surroundings(_ -> true, null, () -> false, room),
                         null,
                         new Stamp(first, first, view.clock(), now),
                         now,

@@ -8,6 +8,7 @@ import io.minidote.crdt.Prepared;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Operation.ResetWithLives;
 import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.entries.EntryResets;
 import io.minidote.replica.RefusalCode;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -16,9 +17,10 @@ import org.jspecify.annotations.Nullable;
 /// The rules for a key that is slow to reset, because the effect would name its incremented or
 /// expiring elements.
 ///
-/// Without memory for the names, times to live are dropped unnamed. Increments can't be: only the
-/// issuer knows the totals that it has seen. Such a reset is refused, because other clients would
-/// see a removal in portions. They don't see that of an expired key.
+/// Such a reset needs memory for its frame, and for the times to live that it leaves behind.
+/// Without it, these are dropped unnamed. Increments can't be: only the issuer knows the totals
+/// that it has seen. Such a reset is refused, because other clients would see a removal in
+/// portions. They don't see that of an expired key.
 record LargeResets(TransactionBuilder request, OpenKey key) {
 
     /// An expired object is removed in portions while its reset would name more portions.
@@ -60,12 +62,12 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
         if (isWhole && key.drafts == null && isUnopposed()) {
             return delete();
         }
-        if (fits(key.view(type).namedByReset())) {
+        if (fits(0, key.view(type))) {
             return null;
         }
         if (type == RecursiveResetMap.TYPE
                 && unnamedLives(key, request.level()) > 0
-                && fits(namedBesideLives())) {
+                && fits(unnamedLives(key, request.level()), key.seen.get(type))) {
             return request.rules.update(key, RecursiveResetMap.TYPE, new ResetWithLives());
         }
         return isWhole && mayWin() ? delete() : refusal();
@@ -73,7 +75,10 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
 
     /// An update of an expired key resets its old content first.
     private @Nullable Prepared<?> beforeNewContent() {
-        if (fits(namedBesideLives() + key.seen.get(ScoredSet.TYPE).namedByReset())) {
+        if (fits(
+                unnamedLives(key, request.level()),
+                key.seen.get(RecursiveResetMap.TYPE),
+                key.seen.get(ScoredSet.TYPE))) {
             return null;
         }
         if (!mayWin()) {
@@ -114,11 +119,6 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
         return request.keys.change(key, type, removal) instanceof Prepared.Effect<E>;
     }
 
-    private long namedBesideLives() {
-        return key.seen.get(RecursiveResetMap.TYPE).namedByReset()
-                - unnamedLives(key, request.level());
-    }
-
     /// A load replaces its keys, and can't continue behind a refusal.
     private boolean mayWin() {
         return isUnopposed() || request.isLoad() && request.isUpgraded();
@@ -128,9 +128,26 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
         return Prepared.refused(RefusalCode.TOOLARGE.mark(isStrong() ? NO_ROOM : NO_ROOM + OR_WIN));
     }
 
-    /// A load of a strong key has no other way: no deletion of such a key wins.
-    private boolean fits(long named) {
-        return isStrong() && mayWin() || request.surroundings.mayName().test(named);
+    /// Whether the memory has room for the reset of objects. A load of a strong key has no other
+    /// way: no deletion of such a key wins.
+    ///
+    /// @param unnamed the number of their times to live that it does not name
+    private boolean fits(long unnamed, Crdt<?, ?, ?>... objects) {
+        var named = -unnamed;
+        var bytes = -unnamed * EntryResets.ELEMENT;
+        for (var object : objects) {
+            named += object.namedByReset();
+            bytes += object.memoryOfReset();
+            bytes +=
+                    object instanceof RecursiveResetMap map ? map.lives() * EntryResets.ELEMENT : 0;
+        }
+        if (!Capability.HIDDEN_TRACES.isIn(request.level())) {
+            bytes = named * EntryResets.ELEMENT; // earlier releases need that to apply it
+        }
+        return named <= EntryResets.FEW
+                || bytes <= EntryResets.FEW * EntryResets.ELEMENT
+                || isStrong() && mayWin()
+                || request.surroundings.room().test(bytes);
     }
 
     private boolean isStrong() {

@@ -108,9 +108,7 @@ public final class NewNames {
             RecursiveResetMap after) {
         if (effect instanceof RecursiveResetMap.Effect.Clear
                 || effect instanceof RecursiveResetMap.Effect.ClearWithLives) {
-            if (!has(name(Location.of(key)))) {
-                vanishes(allFields(Location.of(key)));
-            }
+            noteUnnamedFields(key);
             return;
         }
         var replaces =
@@ -122,7 +120,14 @@ public final class NewNames {
         }
     }
 
-    /// The same for the changed strings of a map.
+    /// Records that any strings of a map may have been removed.
+    void noteUnnamedFields(Key<?, ?, ?> key) {
+        if (!has(name(Location.of(key)))) {
+            vanishes(allFields(Location.of(key)));
+        }
+    }
+
+    /// Records the changed strings of a map.
     void noteFields(
             Key<?, ?, ?> key,
             List<Bytes> strings,

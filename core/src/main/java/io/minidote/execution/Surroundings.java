@@ -14,12 +14,12 @@ import org.jspecify.annotations.Nullable;
 /// @param touched whether one of these keys has been changed since it was read
 /// @param shareholder null if requests can use no limit
 /// @param allowsParts whether a transaction may be logged in [Parts]
-/// @param mayName whether the memory has room for a reset that names this many elements
+/// @param room whether the process has room for this many more bytes
 public record Surroundings(
         Predicate<List<ReadMark>> touched,
         @Nullable Supplier<Shareholder> shareholder,
         BooleanSupplier allowsParts,
-        LongPredicate mayName) {
+        LongPredicate room) {
 
     /// Without limits and parts.
     public Surroundings(Predicate<List<ReadMark>> touched) {

@@ -603,8 +603,11 @@ public final class WorkingState implements BaseState {
         var after = before.withoutUndone(origins, known);
         if (after != before) {
             if (before instanceof RecursiveResetMap map) {
-                newNames.noteFields(
-                        key, map.stringsAwaiting(known), map, (RecursiveResetMap) after);
+                var rest = (RecursiveResetMap) after;
+                if (rest.hiddenTraces() < map.hiddenTraces()) {
+                    newNames.noteUnnamedFields(key);
+                }
+                newNames.noteFields(key, map.stringsAwaiting(known), map, rest);
             }
             put(key, after);
         }

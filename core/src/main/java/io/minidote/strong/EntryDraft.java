@@ -15,7 +15,6 @@ import io.minidote.codec.GrowingFrame;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.execution.DraftedState;
 import io.minidote.execution.Expired;
-import io.minidote.execution.ResetRoom;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
@@ -128,7 +127,7 @@ final class EntryDraft {
                                 marks -> state.touched(marks) || host.touched(marks),
                                 null,
                                 () -> false,
-                                named -> ResetRoom.fits(host.state().layout().fits(), named)),
+                                host.state().layout().fits()),
                         null,
                         stamp(),
                         now,

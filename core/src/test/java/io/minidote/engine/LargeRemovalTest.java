@@ -10,6 +10,7 @@ import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.membership.Release;
 import io.minidote.replica.Change;
 import io.minidote.state.Location;
 import io.minidote.state.MemoryLimit;
@@ -76,10 +77,11 @@ class LargeRemovalTest {
 
     @Tag("slow")
     @Test
-    void aHugeResetIsCarriedOutIfTheProcessHasRoom() {
+    void aHugeResetNeedsRoomWhileAnEarlierReleaseMustApplyIt() {
         var asked = new ArrayList<Long>();
         cluster.layout = Layout.TINY.within(asked::add);
         cluster.memory.put("a", new MemoryLimit(100 << 20, 100 << 20));
+        cluster.releases.put("a", Release.LEVEL_FIVE);
         a.restart();
         cluster.settle();
         cluster.cut("a", "b");

@@ -18,6 +18,7 @@ import io.minidote.replica.Response;
 import io.minidote.state.Digest;
 import io.minidote.store.Layout;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -26,7 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Removals of keys whose reset has no memory to name their elements, beside concurrent updates.
+/// Removals of keys with many named elements at members without free memory, beside concurrent
+/// updates.
 @Tag("slow")
 class LargeResetsTest {
 
@@ -113,9 +115,72 @@ class LargeResetsTest {
                 .containsExactlyInAnyOrder(Bytes.of(2), Bytes.of(10), Expiry.LATEST);
     }
 
+    private void expire() {
+        a.update(
+                new Change<>(
+                        new Key<>(NAME, NAME, Expiry.TYPE),
+                        new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + 50)));
+    }
+
     @Test
-    void incrementedMembersAreNotDeletedAtOnceButExpireInPortions() {
+    void anExpiredKeyTakesWritesWhileAMemberIsAway() {
         fill(LargeResetsTest::increase);
+        var weight = a.view.objects().weight();
+        cluster.cut("a", "b");
+        b.update(increase(7));
+        expire();
+        cluster.pass(100);
+
+        assertThat(a.update(increase(8))).isInstanceOf(Response.Updated.class);
+        assertThat(a.view.objects().weight()).isLessThan(weight);
+        a.restart();
+        cluster.settle();
+        assertThat(a.update(increase(8))).isInstanceOf(Response.Updated.class);
+        assertThat(a.view.objects().weight()).isLessThan(weight);
+        heal();
+        assertThat(b.view.read(SCORES).value())
+                .isEqualTo(Map.of(Bytes.of(7), 1.0, Bytes.of(8), 2.0));
+        assertThat(b.view.objects().weight()).isLessThan(10_000);
+    }
+
+    /// Each member resets the key, and then receives the reset of the other.
+    @Test
+    void anExpiredKeyTakesWritesAtBothMembers() {
+        fill(LargeResetsTest::increase);
+        expire();
+        cluster.deliverAll();
+        cluster.cut("a", "b");
+        cluster.pass(100);
+
+        assertThat(a.update(increase(7))).isInstanceOf(Response.Updated.class);
+        assertThat(b.update(increase(7))).isInstanceOf(Response.Updated.class);
+        heal();
+        assertThat(a.view.read(SCORES).value()).isEqualTo(Map.of(Bytes.of(7), 2.0));
+    }
+
+    @Test
+    void aDeletionOfCountersReachesAnAbsentMemberInAState() {
+        fill(i -> string(i, new StringValue.Operation.Increment(1)));
+        cluster.cut("a", "b");
+        b.update(string(7, new StringValue.Operation.Increment(5)));
+
+        assertThat(
+                        new InteractiveTransaction(a.id, a.view, a.view.time(), _ -> false)
+                                .update(HASH, new RecursiveResetMap.Operation.Reset()))
+                .isInstanceOf(Prepared.Effect.class);
+        assertThat(a.update(new Change<>(HASH, new RecursiveResetMap.Operation.Reset())))
+                .isInstanceOf(Response.Updated.class);
+        a.prune();
+        cluster.layout = Layout.TINY;
+        b.restart();
+        heal();
+        assertThat(b.view.read(HASH).value().values()).containsExactly(Bytes.of(5));
+    }
+
+    @Test
+    void withoutRoomForTheNamesMembersAreNotDeletedAtOnceButExpireInPortions() {
+        var prefix = "m".repeat(170);
+        fill(i -> new Change<>(SCORES, new ScoredSet.Operation.Increase(Bytes.of(prefix + i), 1)));
         assertThat(a.update(new Change<>(SCORES, new ScoredSet.Operation.Reset())).toString())
                 .contains("in portions", "MINIDOTE.DEL");
         assertThat(
@@ -123,10 +188,7 @@ class LargeResetsTest {
                                 .update(SCORES, new ScoredSet.Operation.Reset()))
                 .isInstanceOf(Prepared.Refused.class);
 
-        a.update(
-                new Change<>(
-                        new Key<>(NAME, NAME, Expiry.TYPE),
-                        new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + 50)));
+        expire();
         var frames = a.log.size();
         for (var i = 0; i < 200 && a.log.size() < frames + 5; i++) {
             cluster.pass(100);
@@ -159,10 +221,7 @@ class LargeResetsTest {
         if (seed % 2 == 0) {
             a.update(new Change<>(HASH, new RecursiveResetMap.Operation.ResetWithLives()));
         } else {
-            a.update(
-                    new Change<>(
-                            new Key<>(NAME, NAME, Expiry.TYPE),
-                            new Expiry.Operation.ExpireAt(cluster.now.toEpochMilli() + 50)));
+            expire();
             cluster.pass(100);
             a.update(string(0, assign));
         }

@@ -77,7 +77,7 @@ class StrongResetTest extends StrongScenario {
 
     @Test
     void itIsRefusedAndChangesNothing() {
-        increment(MEMBERS, "");
+        increment(MEMBERS, "m".repeat(170));
 
         assertThat(run(List.of(new Change<>(SCORES, new ScoredSet.Operation.Reset()))))
                 .isEqualTo("Refused");

@@ -278,6 +278,19 @@ public sealed interface OriginTotals extends Weighed {
         return List.copyOf(seen);
     }
 
+    /// The totals that a reset carries if it has seen all these increments.
+    default List<Seen> seenBy(Stamp reset) {
+        var entries = entries();
+        var seen = new ArrayList<Seen>(entries.size());
+        for (var entry : entries) {
+            if (entry.live()
+                    || entry.undone instanceof Undone.UpTo(_, _, var other) && !reset.saw(other)) {
+                seen.add(new Seen(entry.origin, entry.total));
+            }
+        }
+        return seen;
+    }
+
     /// The totals that an effect carries in order to count all increments seen here, in the order
     /// of origins.
     default List<Base> bases() {

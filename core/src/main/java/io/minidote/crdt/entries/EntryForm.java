@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.DotSet;
+import io.minidote.clock.VectorClock;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,11 @@ public interface EntryForm<K, V> {
     /// See `Crdt.awaitsStability`.
     default DotSet awaitsStability(V value) {
         return DotSet.EMPTY;
+    }
+
+    /// See `Crdt.stabilize`. Only a form with [traces][#isTrace] needs it.
+    default V stabilize(V value, VectorClock stable) {
+        return value;
     }
 
     /// The dots that a reset must have seen to leave nothing of a value. Null if the stamp of a

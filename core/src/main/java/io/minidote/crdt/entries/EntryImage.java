@@ -8,6 +8,7 @@ import io.minidote.crdt.dots.Waits;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
+import java.util.function.Consumer;
 
 /// The image of an [EntryMap]: its leaves, its large values, and the indexes that only a pass over
 /// all entries could rebuild.
@@ -17,22 +18,33 @@ public final class EntryImage {
     public static <K extends Comparable<K> & Weighed, V extends Weighed> void write(
             EntryMap<K, V> map, ImageWriter image) {
         var form = map.form;
-        map.numbers.write(image.item());
+        var hidden = map.hidden.isEmpty() ? null : new HiddenImage<>(map);
+        (hidden == null ? map.numbers : hidden.numbers()).write(image.item());
         map.base.write(image.item());
-        image.tree(map.tree());
+        if (hidden == null) {
+            image.tree(map.tree());
+        } else {
+            hidden.writeTree(image);
+        }
         image.count(map.large.size());
         map.large.forEach((key, value) -> {
             form.writeRest(key, image.item(form.name(key)));
             form.writeImage(key, value, image);
         });
-        image.count(map.waits.waits().size());
-        map.waits
-                .waits()
-                .forEach(wait -> {
+        Consumer<Waits.Wait<K>> writeWait =
+                wait -> {
                     image.item().writeDot(wait.dot());
                     form.writeRest(wait.key(), image.item(form.name(wait.key())));
-                });
-        write(map.bound(), image);
+                };
+        var bound = map.bound();
+        if (hidden == null) {
+            image.count(map.waits.waits().size());
+            map.waits.waits().forEach(writeWait);
+            write(bound, image);
+        } else {
+            hidden.writeWaits(image, writeWait);
+            write(new EntryBound(bound.dots(), bound.named() + map.hidden.size(), null), image);
+        }
     }
 
     private static void write(EntryBound bound, ImageWriter image) {
@@ -58,14 +70,23 @@ public final class EntryImage {
             large.put(key, form.readImage(key, image));
         }
         var waits = new ArrayList<Waits.Wait<K>>();
-        for (var left = image.count(); left > 0; left--) {
+        var count = image.count();
+        var mayHide = HiddenTraces.areMany(count, tree.size());
+        for (var left = count; left > 0; left--) {
             var wait =
                     new Waits.Wait<>(
                             image.item().readDot(), form.readKey(image.itemBytes(), image.rest()));
             image.require(
                     waits.isEmpty() || waits.getLast().compareTo(wait) < 0,
                     "awaited dots in their order");
+            if (mayHide) {
+                waits.clear();
+            }
             waits.add(wait);
+        }
+        var bound = readBound(image);
+        if (mayHide) {
+            return empty.hiding(tree, numbers, base, large.build());
         }
         return empty.changed(
                 tree,
@@ -73,7 +94,7 @@ public final class EntryImage {
                 base,
                 large.build(),
                 Waits.of(waits),
-                readBound(image),
+                bound,
                 null,
                 EntryMap.UNCOUNTED);
     }

@@ -2,6 +2,7 @@ package io.minidote.crdt.entries;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Quota;
@@ -18,9 +19,13 @@ import io.minidote.crdt.dots.Waits;
 import io.minidote.crdt.dots.WaitsEditor;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
@@ -32,14 +37,13 @@ import org.jspecify.annotations.Nullable;
 /// [ByteTree], in the order of their [places][PersistentMap#place].
 ///
 /// An update finds one entry, decodes it, applies the rule of its type, and encodes it. Concurrent
-/// values, increments and removals that are not yet stable only make an entry longer.
+/// values, increments and removals that are not yet stable only make an entry longer. The traces of
+/// a large reset are entries too, but lie beside the tree: see [HiddenTraces].
 public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed>
         implements Weighed {
 
     /// This object with its numbers, its bound and a decoded entry.
     private static final long OWN_WEIGHT = 300;
-
-    private static final long BATCH_WEIGHT = 1 << 20;
 
     static final int UNCOUNTED = -1;
 
@@ -59,6 +63,9 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
 
     final Waits<K> waits;
     private final DotSet awaited;
+
+    /// Only methods that say so leave them out. No index knows them.
+    final HiddenTraces<K, V> hidden;
 
     /// Null in a small map from a record, which is quickly searched instead.
     private final @Nullable EntryBound bound;
@@ -84,14 +91,16 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             DotSet awaited,
             @Nullable EntryBound bound,
             @Nullable ByteTree living,
-            int traces) {
+            int traces,
+            HiddenTraces<K, V> hidden) {
         this.form = form;
         this.tree = tree;
         this.numbers = numbers;
         this.base = base;
         this.large = large;
         this.waits = waits;
-        this.awaited = awaited;
+        this.awaited = hidden.isEmpty() ? awaited : awaited.with(hidden.awaitsStability()).firsts();
+        this.hidden = hidden;
         this.bound = bound;
         this.living = living;
         this.traces = traces;
@@ -109,23 +118,30 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                 DotSet.EMPTY,
                 EntryBound.NONE,
                 null,
-                0);
+                0,
+                HiddenTraces.none());
     }
 
     public int size() {
-        return tree.size();
+        return tree.size() + hidden.size();
     }
 
     @Override
     public long weight() {
-        return tree.isEmpty() ? 0 : OWN_WEIGHT + tree.weight() + large.weight() + waits.weight();
+        return size() == 0
+                ? 0
+                : OWN_WEIGHT + tree.weight() + large.weight() + waits.weight() + hidden.weight();
     }
 
     // --- reading
 
-    /// For readers of names alone.
+    /// For readers of names alone. It lacks the [#hidden] entries.
     public ByteTree tree() {
         return tree;
+    }
+
+    public HiddenTraces<K, V> hidden() {
+        return hidden;
     }
 
     /// The entries, perhaps without the traces of removals. These are at most three quarters of a
@@ -136,7 +152,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
 
     /// Whether most entries are traces. Then a reset changes the others instead of copying these.
     public boolean isSparse() {
-        return living().size() < size() / 2;
+        return living().size() < tree.size() / 2;
     }
 
     private TreeCursor seek(K key) {
@@ -144,7 +160,11 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     }
 
     public boolean contains(K key) {
-        return seek(key).isFound();
+        return seek(key).isFound() || findHidden(key) != null;
+    }
+
+    private @Nullable V findHidden(K key) {
+        return hidden.isEmpty() ? null : hidden.find(PersistentMap.place(key), form.name(key));
     }
 
     public V get(K key) {
@@ -159,7 +179,8 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     private V find(K key) {
         var at = seek(key);
         if (!at.isFound()) {
-            return form.nothing(key);
+            var trace = findHidden(key);
+            return trace == null ? form.nothing(key) : trace;
         }
         var in = reader(at);
         var _ = form.readKey(form.name(key), in);
@@ -203,11 +224,73 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         action.accept(key, value(key, entry, in));
     }
 
-    /// In the order of places.
+    Map.Entry<K, V> decode(TreeEntry entry) {
+        var in = reader(entry);
+        var key = form.readKey(entry.name(), in);
+        return Map.entry(key, value(key, entry, in));
+    }
+
+    /// In the order of places, and then the [#hidden] entries.
     public void forEach(BiConsumer<K, V> action) {
+        forEachInTree(action);
+        if (!hidden.isEmpty()) {
+            hidden.iterator()
+                    .forEachRemaining(each -> action.accept(each.getKey(), each.getValue()));
+        }
+    }
+
+    void forEachInTree(BiConsumer<K, V> action) {
         for (var at = tree.at(0); at.hasEntry(); at.next()) {
             decode(at, action);
         }
+    }
+
+    /// In the same order.
+    public Iterator<K> keys() {
+        var keys = tree.iterator(this::key);
+        return hidden.isEmpty()
+                ? keys
+                : Iterators.concat(keys, Iterators.map(hidden.iterator(), Map.Entry::getKey));
+    }
+
+    /// In the order of keys.
+    public void forEachByKey(BiConsumer<K, V> action) {
+        if (hidden.isEmpty()) {
+            tree.forEachByName(entry -> decode(entry, action));
+            return;
+        }
+        var sources =
+                new TreeMap<Map.Entry<K, V>, Iterator<Map.Entry<K, V>>>(Map.Entry.comparingByKey());
+        Consumer<Iterator<Map.Entry<K, V>>> advance =
+                source -> {
+                    if (source.hasNext()) {
+                        sources.put(source.next(), source);
+                    }
+                };
+        advance.accept(Iterators.map(tree.byName(), this::decode));
+        for (var layer : hidden.layers) {
+            advance.accept(Iterators.map(layer.tree().byName(), layer::decode));
+        }
+        while (!sources.isEmpty()) {
+            var least = sources.pollFirstEntry();
+            action.accept(least.getKey().getKey(), least.getKey().getValue());
+            advance.accept(least.getValue());
+        }
+    }
+
+    /// The [#hidden] keys that share their place with an entry of the tree.
+    public List<K> hiddenNeighbours() {
+        var keys = new TreeSet<K>();
+        for (var layer : hidden.layers) {
+            for (var mine = tree.at(0); mine.hasEntry(); mine.next()) {
+                for (var at = layer.tree().seek(mine.order(), Bytes.EMPTY);
+                        at.hasEntry() && at.order() == mine.order();
+                        at.next()) {
+                    keys.add(layer.reader().key(at));
+                }
+            }
+        }
+        return List.copyOf(keys);
     }
 
     /// The [#living] entries in the order of keys.
@@ -219,7 +302,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     public record Merged<K, V>(K key, V before, V after) {}
 
     /// Merges the value of each key of both maps, and passes the changes of this map to `apply` in
-    /// batches. All changes at once would take many times the memory of the map.
+    /// [batches][EntryBatches].
     ///
     /// @param room see `Crdt.merge`
     /// @param start the object of this map
@@ -229,35 +312,29 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             BiFunction<K, V, V> rule,
             T start,
             BiFunction<T, List<Merged<K, V>>, T> apply) {
-        var batch = new ArrayList<Merged<K, V>>();
-        var merged =
-                new Object() {
-                    T result = start;
-                    long weight;
-                };
+        var changes = new EntryBatches<>(start, apply);
         forEachOfBoth(
                 other,
                 (key, before) -> {
                     var after = rule.apply(key, before);
                     if (!after.equals(before)) {
                         room.accept(ByteTree.SMALL_BYTES + key.weight()); // for the copied leaves
-                        batch.add(new Merged<>(key, before, after));
-                        merged.weight += key.weight() + before.weight() + after.weight();
-                    }
-                    if (merged.weight >= BATCH_WEIGHT) {
-                        merged.result = apply.apply(merged.result, batch);
-                        merged.weight = 0;
-                        batch.clear();
+                        changes.add(key, before, after);
                     }
                 });
-        return batch.isEmpty() ? merged.result : apply.apply(merged.result, batch);
+        return changes.build();
+    }
+
+    /// Whether a merge had better begin with the other map, so that its traces stay hidden.
+    public boolean hidesFarLess(EntryMap<K, V> other) {
+        return other.hidden.size() - hidden.size() > other.size() / 2;
     }
 
     /// Passes the keys of this map and another one to `action`, each once with its value here.
     private void forEachOfBoth(EntryMap<K, V> other, BiConsumer<K, V> action) {
         forEach(action);
-        for (var at = other.tree.at(0); at.hasEntry(); at.next()) {
-            var key = other.key(at);
+        for (var keys = other.keys(); keys.hasNext(); ) {
+            var key = keys.next();
             if (!contains(key)) {
                 action.accept(key, form.nothing(key));
             }
@@ -272,7 +349,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         }
         var left = count;
         var before = -1L;
-        var entries = count >= size() ? living() : tree;
+        var entries = count >= tree.size() ? living() : tree;
         for (var at = entries.seek(place, Bytes.EMPTY); at.hasEntry(); at.next()) {
             if (left-- <= 0 && at.order() != before) {
                 return at.order();
@@ -290,7 +367,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         return awaited;
     }
 
-    /// The keys with metadata that waits for an event in `stable`.
+    /// The keys in the tree with metadata that waits for an event in `stable`.
     public Set<K> awaiting(VectorClock stable) {
         return awaiting(stable, Quota.unlimited());
     }
@@ -302,7 +379,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     /// Whether most entries are traces, and most have such metadata, as after a reset. Then the
     /// others are copied instead of changing these.
     public boolean isMostlyDue(VectorClock stable) {
-        return isSparse() && waits.countDue(stable) > size() / 2;
+        return hidden.isEmpty() && isSparse() && waits.countDue(stable) > size() / 2;
     }
 
     EntryBound bound() {
@@ -310,7 +387,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             return bound;
         }
         var all = new EntryBound[] {EntryBound.NONE};
-        forEach((_, value) -> all[0] = all[0].with(0, false, form.dots(value), 0));
+        forEachInTree((_, value) -> all[0] = all[0].with(0, false, form.dots(value), 0));
         return all[0];
     }
 
@@ -341,11 +418,13 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     }
 
     private int countTraces() {
-        if (traces != UNCOUNTED || tree.isSmall() || 4L * waits.waits().size() <= 3L * size()) {
+        if (traces != UNCOUNTED
+                || tree.isSmall()
+                || 4L * waits.waits().size() <= 3L * tree.size()) {
             return traces;
         }
         var count = new int[1];
-        forEach((_, value) -> count[0] += asTraces(value, form.awaitsStability(value)));
+        forEachInTree((_, value) -> count[0] += asTraces(value, form.awaitsStability(value)));
         return count[0];
     }
 
@@ -355,7 +434,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
 
     /// The [#living] entries for this map, after a change that has left them as `kept`.
     private @Nullable ByteTree findLiving(@Nullable TreeEditor kept, int counted) {
-        if (tree.isSmall() || 4L * counted <= (kept == null ? 3L : 2L) * size()) {
+        if (tree.isSmall() || 4L * counted <= (kept == null ? 3L : 2L) * tree.size()) {
             return null;
         }
         if (kept != null) {
@@ -394,7 +473,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         while (shared.size() < used.size()) {
             shared = shared.with(used.replica(shared.size() + 1));
         }
-        var firsts = waits == this.waits ? awaited : waits.firsts();
+        var firsts = waits == this.waits && hidden.isEmpty() ? awaited : waits.firsts();
         var map =
                 new EntryMap<>(
                         form,
@@ -406,14 +485,74 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                         firsts,
                         bound,
                         null,
-                        firsts.isEmpty() ? 0 : traces);
+                        firsts.isEmpty() ? 0 : traces,
+                        hidden);
         var indexed = bound == null && tree.isSmall() ? null : map.resets().indexedBound();
         var counted = map.countTraces();
         var alive = map.findLiving(living, counted);
         return indexed == bound && alive == null && counted == map.traces
                 ? map
                 : new EntryMap<>(
-                        form, tree, shared, base, large, waits, firsts, indexed, alive, counted);
+                        form, tree, shared, base, large, waits, firsts, indexed, alive, counted,
+                        hidden);
+    }
+
+    /// The same tree beside other hidden entries.
+    @SuppressWarnings("ReferenceEquality")
+    public EntryMap<K, V> with(HiddenTraces<K, V> others) {
+        return others == hidden
+                ? this
+                : new EntryMap<>(
+                        form,
+                        tree,
+                        numbers,
+                        base,
+                        large,
+                        waits,
+                        waits.firsts(),
+                        bound,
+                        living,
+                        traces,
+                        others);
+    }
+
+    /// An empty map that decodes the entries of this one, except the large ones.
+    EntryMap<K, V> reader() {
+        return reader(numbers, base, PersistentMap.empty());
+    }
+
+    private EntryMap<K, V> reader(
+            ReplicaNumbers numbers, EntryBase base, PersistentMap<K, V> large) {
+        return empty(form)
+                .changed(
+                        ByteTree.NARROW,
+                        numbers,
+                        base,
+                        large,
+                        Waits.none(),
+                        EntryBound.NONE,
+                        null,
+                        0);
+    }
+
+    /// A map of this form for a saved tree with many traces, which it hides.
+    EntryMap<K, V> hiding(
+            ByteTree saved, ReplicaNumbers numbers, EntryBase base, PersistentMap<K, V> large) {
+        var reader = reader(numbers, base, large);
+        var pass = new LayerPass<>(TraceLayer.of(reader, saved), value -> value);
+        var index = new WaitsEditor<>(Waits.<K>none());
+        var all = EntryBound.NONE;
+        for (var at = saved.at(0); at.hasEntry(); at.next()) {
+            var entry = reader.decode(at);
+            var value = entry.getValue();
+            if (!pass.keeps(at.rank(), entry.getKey(), value, value)) {
+                index.change(entry.getKey(), DotSet.EMPTY, form.awaitsStability(value));
+                all = all.with(at.order(), false, form.dots(value), 0);
+            }
+        }
+        return reader.changed(
+                        pass.others(), numbers, base, large, index.build(), all, null, UNCOUNTED)
+                .with(HiddenTraces.of(List.of(pass.build())));
     }
 
     /// Any number of changes, in any order.
@@ -428,6 +567,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
         private @Nullable WaitsEditor<K> waits;
         private @Nullable EntryBound bound;
         private @Nullable Decoded<K, V> latest;
+        private HiddenTraces<K, V> hidden;
         private int traces;
         private boolean isChanged;
 
@@ -440,10 +580,19 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             bound = old.bound;
             latest = old.latest;
             traces = old.traces;
+            hidden = old.hidden;
         }
 
         /// @param before the value of the key so far
         public void put(K key, V before, V after) {
+            var count = hidden.size();
+            if (count > 0 && old.form.isTrace(before)) {
+                hidden = hidden.without(PersistentMap.place(key), old.form.name(key));
+            }
+            putIntoTree(key, hidden.size() < count ? old.form.nothing(key) : before, after);
+        }
+
+        private void putIntoTree(K key, V before, V after) {
             var form = old.form;
             var place = PersistentMap.place(key);
             if (!large.isEmpty()) {
@@ -471,7 +620,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                                 place,
                                 wasNamed,
                                 isNothing ? DotSet.EMPTY : form.dots(after),
-                                old.size());
+                                old.tree.size());
             }
             var awaited = form.awaitsStability(before);
             var awaits = form.awaitsStability(after);
@@ -514,14 +663,15 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
             }
             var map =
                     old.changed(
-                            tree.build(),
-                            out == null ? old.numbers : out.numbers(),
-                            base,
-                            large,
-                            waits == null ? old.waits : waits.build(),
-                            bound,
-                            living,
-                            traces);
+                                    tree.build(),
+                                    out == null ? old.numbers : out.numbers(),
+                                    base,
+                                    large,
+                                    waits == null ? old.waits : waits.build(),
+                                    bound,
+                                    living,
+                                    traces)
+                            .with(hidden);
             map.latest = latest;
             return map;
         }
@@ -535,7 +685,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
 
     /// Whether it is one leaf without large values, which [#writeKept] needs.
     public boolean isSmall() {
-        return tree.isSmall() && large.isEmpty();
+        return tree.isSmall() && large.isEmpty() && hidden.isEmpty();
     }
 
     /// See `DataType.writeKept`.
@@ -577,7 +727,8 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
                 waits.firsts(),
                 null,
                 null,
-                UNCOUNTED);
+                UNCOUNTED,
+                HiddenTraces.none());
     }
 
     /// The bases and the numbers of the replicas may differ.
@@ -592,6 +743,16 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     }
 
     private boolean hasEntriesOf(EntryMap<K, V> other) {
+        if (!hidden.isEmpty() || !other.hidden.isEmpty()) {
+            var entries = Iterators.concat(tree.iterator(this::decode), hidden.iterator());
+            while (entries.hasNext()) {
+                var mine = entries.next();
+                if (!mine.getValue().equals(other.get(mine.getKey()))) {
+                    return false;
+                }
+            }
+            return true;
+        }
         if (large.size() == other.large.size()
                 && base.equals(other.base)
                 && (numbers.includes(other.numbers) || other.numbers.includes(numbers))) {
@@ -612,13 +773,17 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
 
     @Override
     public int hashCode() {
-        return tree.isEmpty() ? 0 : 31 * size() + Long.hashCode(tree.at(0).order());
+        var first = tree.isEmpty() ? Long.MAX_VALUE : tree.at(0).order();
+        for (var layer : hidden.layers) {
+            first = Math.min(first, layer.tree().at(0).order());
+        }
+        return size() == 0 ? 0 : 31 * size() + Long.hashCode(first);
     }
 
     @Override
     public String toString() {
         var text = new StringJoiner(", ", "{", "}");
-        tree.forEachByName(entry -> decode(entry, (key, value) -> text.add(key + "=" + value)));
+        forEachByKey((key, value) -> text.add(key + "=" + value));
         return text.toString();
     }
 }

@@ -36,6 +36,9 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
 
     private @Nullable K latest;
 
+    /// The number of traces so far.
+    private int traces;
+
     /// @param what the keys, for messages
     public EntryReader(EntryForm<K, V> form, String what, CausalReader in) {
         this.form = form;
@@ -56,6 +59,9 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
     public EntryMap<K, V> read(EntryMap<K, V> empty, BiConsumer<K, V> decoded) {
         for (var i = 0; i < count; i++) {
             readEntry(decoded);
+        }
+        if (HiddenTraces.areMany(traces, count)) {
+            return empty.hiding(tree.build(), entry.numbers(), base, large);
         }
         var all = waits == null ? Waits.<K>none() : waits.build();
         return empty.changed(
@@ -108,7 +114,8 @@ public final class EntryReader<K extends Comparable<K> & Weighed, V extends Weig
             named.add(place);
         }
         var awaited = form.awaitsStability(value);
-        if (!awaited.isEmpty()) {
+        traces += !awaited.isEmpty() && form.isTrace(value) ? 1 : 0;
+        if (!awaited.isEmpty() && !HiddenTraces.areMany(traces, count)) {
             if (waits == null) {
                 waits = new WaitsEditor<>(Waits.<K>none());
             }

@@ -5,29 +5,47 @@ import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the entries of an [EntryMap] that a reset must name, and those that it leaves.
 public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
         EntryMap<K, V> map) {
 
+    /// The heap for each named entry of a reset that does not hide its trace.
+    public static final long ELEMENT = 512;
+
+    /// Even a full node has room for this many of them.
+    public static final int FEW = 50_000;
+
+    /// The copies of a frame's bytes while it is written or assembled.
+    private static final long COPIES = 3;
+
+    /// The usual bytes beside a name in the effect.
+    private static final int TOTALS = 8;
+
+    private static final int SAMPLE = 128;
+
     /// The bound with an index if the map is large, and without one if it has become small.
     EntryBound indexedBound() {
         var all = map.bound();
         if (all.index() != null) {
-            return map.size() < ResetIndex.FROM / 2
+            return map.tree().size() < ResetIndex.FROM / 2
                     ? new EntryBound(all.dots(), all.named(), null)
                     : all;
         }
-        if (map.size() < ResetIndex.FROM) {
+        if (map.tree().size() < ResetIndex.FROM) {
             return all;
         }
-        var index = new ResetIndex[] {ResetIndex.of(all.dots(), all.named(), map.size())};
+        var index = new ResetIndex[] {ResetIndex.of(all.dots(), all.named(), map.tree().size())};
         if (index[0].named() != null) {
             BiConsumer<K, V> add =
-                    (key, _) -> index[0] = index[0].withNamed(PersistentMap.place(key), map.size());
+                    (key, _) ->
+                            index[0] =
+                                    index[0].withNamed(PersistentMap.place(key), map.tree().size());
             forEachToRead(all, null, named(add));
         }
         return new EntryBound(all.dots(), all.named(), index[0]);
@@ -43,13 +61,55 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
         return Math.min(map.bound().named(), map.living().size());
     }
 
-    /// Passes the entries that a reset must name to `action`, perhaps without the traces.
-    public void forEachNamed(BiConsumer<K, V> action) {
-        if (map.isSparse()) {
-            map.forEachLiving(named(action));
-        } else {
-            forEachToRead(map.bound(), null, named(action));
+    /// What the effect of a reset says about the entries that it must name, in the order of their
+    /// keys. For many entries it is a view of the map.
+    ///
+    /// @param name gives null if there is nothing to say
+    public <E> List<E> name(BiFunction<K, V, @Nullable E> name) {
+        if (HiddenTraces.areMany(countNamed(), map.tree().size())) {
+            return new NamedEntries<>(
+                    map,
+                    (key, value) -> map.form.dots(value) == null ? name.apply(key, value) : null);
         }
+        var all = new TreeMap<K, E>();
+        var add =
+                named((key, value) -> {
+                    var said = name.apply(key, value);
+                    if (said != null) {
+                        all.put(key, said);
+                    }
+                });
+        if (map.isSparse()) {
+            map.forEachLiving(add);
+        } else {
+            forEachToRead(map.bound(), null, add);
+        }
+        return List.copyOf(all.values());
+    }
+
+    /// Whether a reset with such an effect must be a [HidingReset].
+    public boolean hides(List<?> named) {
+        return !map.hidden.isEmpty()
+                || named instanceof NamedEntries<?, ?, ?>
+                || named.size() > FEW
+                || HiddenTraces.areMany(named.size(), map.tree().size());
+    }
+
+    /// An estimate of the memory that such a reset takes while it runs, from a sample of entries.
+    ///
+    /// @param beside the bytes that a key takes beside the copies of its name in frames
+    public long memory(ToLongFunction<K> beside) {
+        var entries = map.living();
+        var sum = new long[1];
+        var add =
+                named((key, _) ->
+                        sum[0] +=
+                                COPIES * (map.form.name(key).length() + TOTALS)
+                                        + beside.applyAsLong(key));
+        for (var i = 0L; i < SAMPLE && !entries.isEmpty(); i++) {
+            map.decode(entries.at((int) (i * entries.size() / SAMPLE)), add);
+        }
+        return sum[0] * entries.size() / SAMPLE;
     }
 
     private BiConsumer<K, V> named(BiConsumer<K, V> action) {
@@ -71,7 +131,7 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
     ///
     /// @param named the number of entries that the reset names
     public boolean keepsMany(Stamp reset, long named) {
-        if (map.size() < ResetIndex.FROM) {
+        if (map.tree().size() < ResetIndex.FROM) {
             return false;
         }
         var left = new long[] {Math.max(0, countNamed() - named)};
@@ -83,7 +143,7 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
                         left[0] += dots != null && dots.anyMatch(dot -> !reset.saw(dot)) ? 1 : 0;
                     });
         }
-        return left[0] >= Math.max(ResetIndex.FROM, map.size() / 8);
+        return left[0] >= Math.max(ResetIndex.FROM, map.tree().size() / 8);
     }
 
     /// Changes each value, in batches as [EntryMap#merge] does.
@@ -101,7 +161,7 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
         }
         var places = all.index() == null ? null : all.index().places(reset);
         if (places == null) {
-            map.forEach(action);
+            map.forEachInTree(action);
             return;
         }
         for (var place : places) {

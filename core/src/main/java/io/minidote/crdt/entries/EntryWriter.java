@@ -12,8 +12,7 @@ public record EntryWriter<K extends Comparable<K> & Weighed, V extends Weighed>(
     /// Writes the number of entries, and the entries in the order of their keys.
     public void write(CausalWriter out) {
         out.writeVarint(map.size());
-        BiConsumer<K, V> encode = (key, value) -> writeEntry(key, value, out);
-        map.tree().forEachByName(entry -> map.decode(entry, encode));
+        map.forEachByKey((key, value) -> writeEntry(key, value, out));
     }
 
     /// The same for the map in which `change` has replaced the values that await stability.
@@ -35,6 +34,10 @@ public record EntryWriter<K extends Comparable<K> & Weighed, V extends Weighed>(
                     }
                     out.drain(); // its consumer may let the thread rest
                 });
+        for (var traces = map.hidden.iterator(); traces.hasNext(); out.drain()) {
+            var trace = traces.next();
+            left[0] -= map.form.isNothing(trace.getKey(), change.apply(trace.getValue())) ? 1 : 0;
+        }
         out.writeVarint(left[0]);
         BiConsumer<K, V> encode =
                 (key, value) -> {
@@ -47,7 +50,7 @@ public record EntryWriter<K extends Comparable<K> & Weighed, V extends Weighed>(
                         writeEntry(key, rest, out);
                     }
                 };
-        map.tree().forEachByName(entry -> map.decode(entry, encode));
+        map.forEachByKey(encode);
         return left[0] > 0;
     }
 

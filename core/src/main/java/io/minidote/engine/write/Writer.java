@@ -14,7 +14,6 @@ import io.minidote.engine.context.BatchItem;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.execution.Expired;
-import io.minidote.execution.ResetRoom;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.membership.Shareholder;
@@ -117,7 +116,7 @@ public final class Writer {
                                 context.watches::touched,
                                 shareholder,
                                 this::allowsParts,
-                                named -> ResetRoom.fits(context.state.layout().fits(), named)));
+                                bytes -> context.state.layout().fits().test(bytes)));
         ids = new RequestIds(context, shared);
         evictor = new Evictor(context, this);
         parts = new PartsWriter(context, this, shared);

@@ -19,12 +19,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Deletions that win over concurrent updates. Only the first replica's door has the setting: the
 /// replica that deletes decides.
 @Timeout(60)
 @Tag("slow")
 class DeletingTest {
+
+    private static final String PREFIX = "x".repeat(170);
 
     private Replicas replicas;
     private RedisDoor doorOfA;
@@ -203,20 +207,69 @@ class DeletingTest {
         answers(b, "LRANGE sess:7 0 -1", "[\"4\", \"5\"]");
     }
 
-    /// Gives a key more incremented elements than a reset has memory for.
+    /// Gives a key incremented elements whose names a reset has no memory for.
     ///
     /// @param increment the arguments of a script's call for the element `n`
     private void fillBeyondReset(String increment) throws IOException {
+        beShortOfMemory();
+        fill(52_000, PREFIX, increment);
+    }
+
+    private void beShortOfMemory() throws IOException {
         close();
         replicas = Replicas.running(Layout.TABLES.within(bytes -> bytes < 10 << 20), "a", "b");
         connect();
-        for (var from = 0; from < 52_000; from += 2_000) {
+    }
+
+    private void fill(int count, String prefix, String increment) throws IOException {
+        for (var from = 0; from < count; from += 2_000) {
             a.ask(
                     "EVAL",
-                    "for i = 1, 2000 do local n = ARGV[1] + i redis.call(%s) end"
+                    "for i = 1, 2000 do local n = ARGV[2] .. (ARGV[1] + i) redis.call(%s) end"
                             .formatted(increment),
                     "0",
-                    "" + from);
+                    "" + from,
+                    prefix);
+        }
+    }
+
+    @Test
+    void aTransactionReplacesALargeSortedSetWithoutMemory() throws IOException {
+        beShortOfMemory();
+        fill(52_000, "", "'ZINCRBY', 'z', 1, n");
+        replicas.cut();
+        answers(b, "ZINCRBY z 5 7", "\"6\"");
+        answers(a, "MULTI", "+OK");
+        answers(a, "DEL z", "+QUEUED");
+        answers(a, "ZADD z 1 new", "+QUEUED");
+        answers(a, "SET version 2", "+QUEUED");
+        answers(a, "EXEC", "[:1, :1, +OK]");
+        replicas.heal();
+        for (var client : new RespClient[] {a, b}) {
+            answers(client, "ZRANGE z 0 -1 WITHSCORES", "[\"new\", \"1\", \"7\", \"5\"]");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "UNLINK z, 1",
+        "FLUSHDB, 1",
+        "RENAME other z, 2",
+        "ZUNIONSTORE z 1 other, 2",
+        "ZREMRANGEBYRANK z 1 -1, 2",
+        "'EVAL redis.call(\"DEL\",\"z\")redis.call(\"ZADD\",\"z\",1,0) 0', 2"
+    })
+    void aConcurrentIncrementCountsAfterTheRemovalOfManyMembers(String command, int left)
+            throws IOException {
+        fill(2_000, "", "'ZINCRBY', 'z', 1, n");
+        answers(a, "ZADD other 1 new", ":1");
+        replicas.cut();
+        answers(b, "ZINCRBY z 5 7", "\"6\"");
+        assertThat(a.ask(command.split(" "))).doesNotStartWith("-");
+        replicas.heal();
+        for (var client : new RespClient[] {a, b}) {
+            answers(client, "ZSCORE z 7", "\"5\"");
+            answers(client, "ZCARD z", ":" + left);
         }
     }
 
@@ -224,13 +277,13 @@ class DeletingTest {
     void aFlushRemovesInPortionsAKeyThatDelHasNoMemoryFor() throws IOException {
         fillBeyondReset("'HINCRBY', 'h', n, 1");
         replicas.cut();
-        answers(b, "HINCRBY h 7 5", ":6");
+        answers(b, "HINCRBY h " + PREFIX + "7 5", ":6");
         assertThat(a.ask("DEL", "h")).contains("in portions", "TOOLARGE");
         answers(a, "HLEN h", ":52000");
         answers(a, "FLUSHDB", "+OK");
         answers(a, "DBSIZE", ":0");
         replicas.heal();
-        answers(a, "HGET h 7", "\"5\"");
+        answers(a, "HGET h " + PREFIX + "7", "\"5\"");
     }
 
     @Test
