@@ -137,6 +137,19 @@ record FieldResets(Fields base, boolean dropsLives) {
         }
 
         @Override
+        public boolean isUsual(Crdt<?, ?, ?> object, Field.Effect<?, ?, ?> named) {
+            if (object instanceof ResettableCounter(var totals)) {
+                return named.effect() instanceof ResettableCounter.Effect.Reset(var seen)
+                        && totals.areUndoneBy(seen, stamp);
+            }
+            return object instanceof StringValue string
+                    && named.effect() instanceof StringValue.Effect.Reset(var seen)
+                    && string.edits().equals(Edits.NONE)
+                    && string.adjusted().isUndoneBy(seen, stamp)
+                    && !resets.base.isDeleted(named.field(), stamp);
+        }
+
+        @Override
         public UnaryOperator<Crdt<?, ?, ?>> guess() {
             return guessing(stamp);
         }

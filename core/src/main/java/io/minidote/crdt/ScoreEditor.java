@@ -47,19 +47,21 @@ final class ScoreEditor {
         return editor.build();
     }
 
-    static ScoredSet resetHiding(ScoredSet set, List<Seen> increased, Stamp stamp) {
+    static ScoredSet resetHiding(
+            ScoredSet set, List<Seen> increased, Stamp stamp, boolean isWhole) {
         var result =
                 new HidingReset<>(
                                 set.members(),
                                 stamp,
-                                new Reset(stamp),
+                                new Reset(stamp, isWhole),
                                 ScoredSet.EMPTY,
                                 ScoreEditor::changeAll)
                         .apply(increased);
         return result.rest().with(result.hidden());
     }
 
-    private record Reset(Stamp stamp) implements HidingReset.Rule<Bytes, MemberScore, Seen> {
+    private record Reset(Stamp stamp, boolean areAllUsual)
+            implements HidingReset.Rule<Bytes, MemberScore, Seen> {
         @Override
         public Bytes key(Seen named) {
             return named.member();
@@ -69,6 +71,11 @@ final class ScoreEditor {
         public MemberScore reset(MemberScore score, @Nullable Seen named) {
             return MemberScore.of(
                     score.adjusted().reset(named == null ? List.of() : named.increases(), stamp));
+        }
+
+        @Override
+        public boolean isUsual(MemberScore score, Seen named) {
+            return score.adjusted().isUndoneBy(named.increases(), stamp);
         }
 
         @Override

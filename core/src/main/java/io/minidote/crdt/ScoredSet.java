@@ -465,10 +465,10 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
                 }
             }
             case Effect.Reset(var increased) -> {
-                return reset(increased, stamp);
+                return reset(increased, stamp, true);
             }
             case Effect.Retain(var kept, var increased) -> {
-                editor = new ScoreEditor(reset(increased, stamp));
+                editor = new ScoreEditor(reset(increased, stamp, false));
                 for (var member : kept) {
                     editor.change(member, _ -> of(member));
                 }
@@ -477,9 +477,10 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         return editor.build();
     }
 
-    private ScoredSet reset(List<Seen> increased, Stamp stamp) {
+    /// @param isWhole false if earlier increases of its transaction may remain
+    private ScoredSet reset(List<Seen> increased, Stamp stamp, boolean isWhole) {
         if (members.resets().hides(increased)) {
-            return ScoreEditor.resetHiding(this, increased, stamp);
+            return ScoreEditor.resetHiding(this, increased, stamp, isWhole);
         }
         var increases = new LinkedHashMap<Bytes, List<OriginTotals.Seen>>();
         increased.forEach(seen -> increases.put(seen.member(), seen.increases()));

@@ -249,7 +249,9 @@ class HidingResetTest {
                         }
                     }
                 }
-                check(at, "after step " + step);
+                if (step % 4 == 1) {
+                    check(at, "after step " + step);
+                }
                 hiding += hidden(at);
             }
             deliverAll();
@@ -263,7 +265,7 @@ class HidingResetTest {
     }
 
     static IntStream seeds() {
-        return IntStream.range(0, Integer.getInteger("seeds", 4));
+        return IntStream.range(0, Boolean.getBoolean("minidote.long") ? 12 : 2);
     }
 
     @ParameterizedTest

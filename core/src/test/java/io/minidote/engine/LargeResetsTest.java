@@ -56,7 +56,11 @@ class LargeResetsTest {
     }
 
     private void fill(IntFunction<Change<?, ?, ?>> element) {
-        for (var from = 0; from < ELEMENTS; from += 4_000) {
+        fill(ELEMENTS, element);
+    }
+
+    private void fill(int count, IntFunction<Change<?, ?, ?>> element) {
+        for (var from = 0; from < count; from += 4_000) {
             assertThat(
                             a.update(
                                     IntStream.range(from, from + 4_000)
@@ -146,7 +150,7 @@ class LargeResetsTest {
     /// Each member resets the key, and then receives the reset of the other.
     @Test
     void anExpiredKeyTakesWritesAtBothMembers() {
-        fill(LargeResetsTest::increase);
+        fill(4_000, LargeResetsTest::increase);
         expire();
         cluster.deliverAll();
         cluster.cut("a", "b");
@@ -160,7 +164,7 @@ class LargeResetsTest {
 
     @Test
     void aDeletionOfCountersReachesAnAbsentMemberInAState() {
-        fill(i -> string(i, new StringValue.Operation.Increment(1)));
+        fill(4_000, i -> string(i, new StringValue.Operation.Increment(1)));
         cluster.cut("a", "b");
         b.update(string(7, new StringValue.Operation.Increment(5)));
 

@@ -115,6 +115,12 @@ public record Adjusted<V extends Weighed>(
         return of(assigned.withoutSeen(stamp), totals.without(seen, stamp));
     }
 
+    /// Whether a reset leaves only totals that it has undone itself.
+    public boolean isUndoneBy(List<OriginTotals.Seen> seen, Stamp stamp) {
+        return totals.areUndoneBy(seen, stamp)
+                && (assigned.isEmpty() || assigned.withoutSeen(stamp).isEmpty());
+    }
+
     public Adjusted<V> merge(VectorClock mine, Adjusted<V> other, VectorClock theirs) {
         return of(
                 assigned.merge(mine, other.assigned, theirs),

@@ -132,6 +132,23 @@ public sealed interface OriginTotals extends Weighed {
         }
 
         @Override
+        public List<Seen> seen() {
+            return live() ? List.of(new Seen(origin, total)) : List.of();
+        }
+
+        @Override
+        public boolean areUndoneBy(List<Seen> seen, Stamp reset) {
+            return seen.size() == 1 && isUndoneBy(seen.getFirst(), reset);
+        }
+
+        private boolean isUndoneBy(Seen seen, Stamp reset) {
+            return live()
+                    && last <= reset.seen().get(origin)
+                    && origin.equals(seen.origin)
+                    && total.equals(seen.total);
+        }
+
+        @Override
         public Number sum(List<Base> bases) {
             return bases.isEmpty()
                     ? Sums.minus(total, undone.total())
@@ -276,6 +293,16 @@ public sealed interface OriginTotals extends Weighed {
             }
         }
         return List.copyOf(seen);
+    }
+
+    /// Whether there are totals, and a reset is the first to undo all of each.
+    default boolean areUndoneBy(List<Seen> seen, Stamp reset) {
+        var entries = entries();
+        var areUndone = !seen.isEmpty() && seen.size() == entries.size();
+        for (var i = 0; areUndone && i < entries.size(); i++) {
+            areUndone = entries.get(i).isUndoneBy(seen.get(i), reset);
+        }
+        return areUndone;
     }
 
     /// The totals that a reset carries if it has seen all these increments.

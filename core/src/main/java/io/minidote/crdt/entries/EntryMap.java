@@ -539,7 +539,7 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     EntryMap<K, V> hiding(
             ByteTree saved, ReplicaNumbers numbers, EntryBase base, PersistentMap<K, V> large) {
         var reader = reader(numbers, base, large);
-        var pass = new LayerPass<>(TraceLayer.of(reader, saved), value -> value);
+        var pass = new LayerPass<>(TraceLayer.of(reader, saved), null);
         var index = new WaitsEditor<>(Waits.<K>none());
         var all = EntryBound.NONE;
         for (var at = saved.at(0); at.hasEntry(); at.next()) {

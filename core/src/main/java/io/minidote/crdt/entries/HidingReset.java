@@ -28,6 +28,16 @@ public final class HidingReset<T, K extends Comparable<K> & Weighed, V extends W
         /// @param named null if the effect does not name the entry
         V reset(V value, @Nullable E named);
 
+        /// Whether the [#guess] is certainly right, and gives a trace that awaits only this reset.
+        /// That is true of nearly all entries, and faster than both results.
+        boolean isUsual(V value, E named);
+
+        /// Whether all named entries are [usual][#isUsual] for the issuer, if none awaits
+        /// stability.
+        default boolean areAllUsual() {
+            return false;
+        }
+
         /// Guesses the result of [#reset] without the effect. A layer keeps the guess, so it must
         /// not refer to the map.
         UnaryOperator<V> guess();
@@ -42,6 +52,12 @@ public final class HidingReset<T, K extends Comparable<K> & Weighed, V extends W
     private final Rule<K, V, E> rule;
     private final EntryBatches<T, K, V> rest;
 
+    /// The pass over the entries that are not hidden yet.
+    private final LayerPass<K, V> top;
+
+    /// The number of those that a reset must name, and that the effect has named so far.
+    private int reached;
+
     /// @param empty the object without entries
     public HidingReset(
             EntryMap<K, V> map,
@@ -53,69 +69,71 @@ public final class HidingReset<T, K extends Comparable<K> & Weighed, V extends W
         this.stamp = stamp;
         this.rule = rule;
         rest = new EntryBatches<>(empty, apply);
+        top = new LayerPass<>(TraceLayer.of(map, map.tree()), rule.guess());
     }
 
     /// @param named each of another key
     @SuppressWarnings({"unchecked", "ReferenceEquality"}) // a view of this map has its types
     public Result<T, K, V> apply(List<E> named) {
-        var top = new LayerPass<>(TraceLayer.of(map, map.tree()), rule.guess());
         var passes = new ArrayList<>(List.of(top));
-        var changing = new ArrayList<LayerPass<K, V>>();
-        var own =
-                named instanceof NamedEntries<?, ?, E> view && view.map == map
-                        ? (NamedEntries<K, V, E>) view
-                        : null;
-        for (var layer : map.hidden.layers) {
-            // Two members may reset the same entries at the same time.
-            var changes =
-                    own == null
-                            && !stamp.sawAll(layer.needs())
-                            && HiddenTraces.areMany(named.size(), layer.tree().size());
-            passes.add(new LayerPass<>(layer, changes ? rule.guess() : value -> value));
-            if (changes) {
-                changing.add(passes.getLast());
-            }
-        }
-        if (own != null) {
-            own.count = resetOthers(top, own.name);
-        } else if (resetNamed(named, passes) < map.bound().named()
-                || !stamp.sawAll(map.bound().dots())) {
-            var _ = resetOthers(top, (_, _) -> null);
-        }
         var layers = new ArrayList<TraceLayer<K, V>>();
-        for (var pass : passes) {
-            if (changing.contains(pass)) {
-                var _ = resetOthers(pass, (_, _) -> null);
-            } else if (pass != top) {
-                pass.keepOthers();
+        if (named instanceof NamedEntries<?, ?, E> view && view.map == map) {
+            resetOwn((NamedEntries<K, V, E>) view);
+            layers.addAll(map.hidden.layers);
+        } else {
+            for (var layer : map.hidden.layers) {
+                // Two members may reset the same entries at the same time.
+                var isReset =
+                        !stamp.sawAll(layer.needs())
+                                && HiddenTraces.areMany(named.size(), layer.tree().size());
+                passes.add(new LayerPass<>(layer, isReset ? rule.guess() : null));
             }
-            layers.add(pass.build());
+            resetForeign(named, passes);
         }
+        passes.forEach(pass -> layers.add(pass.build()));
         revealSmallest(layers);
         return new Result<>(rest.build(), HiddenTraces.of(layers));
     }
 
-    /// @return the number of these entries in the first pass that a reset must name
-    private int resetNamed(List<E> named, List<LayerPass<K, V>> passes) {
-        var count = 0;
-        for (var each : named) {
-            count += resetOne(rule.key(each), each, passes) ? 1 : 0;
+    /// The effect was prepared on this map, and so has seen all entries.
+    private void resetOwn(NamedEntries<K, V, E> named) {
+        var size = map.tree().size();
+        if (rule.areAllUsual() && map.bound().named() == size && map.waits.waits().isEmpty()) {
+            top.keep(0, size, stamp.dot());
+            named.count = size;
+        } else {
+            named.count = resetOthers(top, named.name);
         }
-        return count;
     }
 
     @SuppressWarnings("ReferenceEquality")
-    private boolean resetOne(K key, E named, List<LayerPass<K, V>> passes) {
+    private void resetForeign(List<E> named, List<LayerPass<K, V>> passes) {
+        for (var each : named) {
+            resetNamed(rule.key(each), each, passes);
+        }
+        for (var pass : passes) {
+            if (!pass.hasStep()) {
+                pass.keepOthers();
+            } else if (pass != top
+                    || reached < map.bound().named()
+                    || !stamp.sawAll(map.bound().dots())) {
+                var _ = resetOthers(pass, (_, _) -> null);
+            }
+        }
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void resetNamed(K key, E named, List<LayerPass<K, V>> passes) {
         for (var pass : passes) {
             var at = pass.layer.tree().seek(PersistentMap.place(key), map.form.name(key));
             if (at.isFound()) {
-                var before = pass.layer.decode(at).getValue();
-                reset(pass, at.rank(), key, before, named);
-                return pass == passes.getFirst() && map.form.dots(before) == null;
+                var stored = pass.layer.reader().decode(at).getValue();
+                reset(pass, at.rank(), key, stored, named);
+                reached += pass == top && map.form.dots(stored) == null ? 1 : 0;
+                return;
             }
         }
         add(key, rule.reset(map.form.nothing(key), named));
-        return false;
     }
 
     /// Resets the entries that a pass has not visited, and returns the number of named ones.
@@ -124,15 +142,25 @@ public final class HidingReset<T, K extends Comparable<K> & Weighed, V extends W
         for (var at = pass.layer.tree().at(pass.unvisited(0));
                 at.hasEntry();
                 at.moveTo(pass.unvisited(at.rank()))) {
-            var entry = pass.layer.decode(at);
-            var named = name.apply(entry.getKey(), entry.getValue());
-            reset(pass, at.rank(), entry.getKey(), entry.getValue(), named);
+            var stored = pass.layer.reader().decode(at);
+            var named = name.apply(stored.getKey(), stored.getValue());
+            reset(pass, at.rank(), stored.getKey(), stored.getValue(), named);
             count += named == null ? 0 : 1;
         }
         return count;
     }
 
-    private void reset(LayerPass<K, V> pass, int rank, K key, V before, @Nullable E named) {
+    /// @param stored the value without the rule of its layer
+    private void reset(LayerPass<K, V> pass, int rank, K key, V stored, @Nullable E named) {
+        if (named != null
+                && pass.hasStep()
+                && rule.isUsual(stored, named)
+                && !pass.layer.awaited().anyMatch(stamp::saw)
+                && (map.large.isEmpty() || !map.form.isLarge(stored))) {
+            pass.keep(rank, rank + 1, stamp.dot());
+            return;
+        }
+        var before = pass.layer.rule().apply(stored);
         var after = rule.reset(before, named);
         if (!pass.keeps(rank, key, before, after)) {
             add(key, after);

@@ -2,10 +2,12 @@ package io.minidote.crdt.entries;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Weighed;
+import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.VectorClock;
 import java.util.BitSet;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// Makes the successor of a [TraceLayer]: its rule gets one more step, and it keeps the entries for
 /// which that gives the right trace.
@@ -17,6 +19,7 @@ final class LayerPass<K extends Comparable<K> & Weighed, V extends Weighed> {
     final TraceLayer<K, V> layer;
     private final EntryForm<K, V> form;
     private final UnaryOperator<V> step;
+    private final boolean hasStep;
 
     /// By ranks.
     private final BitSet visited = new BitSet();
@@ -29,10 +32,17 @@ final class LayerPass<K extends Comparable<K> & Weighed, V extends Weighed> {
     /// Whether the step has changed an entry that is kept.
     private boolean needsStep;
 
-    LayerPass(TraceLayer<K, V> layer, UnaryOperator<V> step) {
+    private boolean hasUsual;
+
+    LayerPass(TraceLayer<K, V> layer, @Nullable UnaryOperator<V> step) {
         this.layer = layer;
-        this.step = step;
+        this.step = step == null ? value -> value : step;
+        hasStep = step != null;
         form = layer.reader().form;
+    }
+
+    boolean hasStep() {
+        return hasStep;
     }
 
     /// The first rank from this one on that it has not visited.
@@ -57,6 +67,19 @@ final class LayerPass<K extends Comparable<K> & Weighed, V extends Weighed> {
         return true;
     }
 
+    /// Keeps entries of which the step makes traces that await nothing new but its reset.
+    void keep(int from, int to, Dot reset) {
+        visited.set(from, to);
+        kept.set(from, to);
+        if (!hasUsual) {
+            hasUsual = true;
+            needsStep = true;
+            inherit();
+            needs = needs.join(VectorClock.upTo(reset));
+            awaited = awaited.with(reset).firsts();
+        }
+    }
+
     /// Notes the events that a trace awaits, and returns whether nothing is left behind them.
     private boolean await(K key, V trace) {
         var firsts = form.awaitsStability(trace);
@@ -78,6 +101,10 @@ final class LayerPass<K extends Comparable<K> & Weighed, V extends Weighed> {
     void keepOthers() {
         visited.flip(0, layer.tree().size());
         kept.or(visited);
+        inherit();
+    }
+
+    private void inherit() {
         needs = needs.join(layer.needs());
         awaited = awaited.with(layer.awaited()).firsts();
     }

@@ -257,6 +257,7 @@ class DeletingTest {
         "RENAME other z, 2",
         "ZUNIONSTORE z 1 other, 2",
         "ZREMRANGEBYRANK z 1 -1, 2",
+        "'EVAL redis.call(\"ZINCRBY\",\"z\",0,0)redis.call(\"ZREMRANGEBYRANK\",\"z\",1,-1) 0', 2",
         "'EVAL redis.call(\"DEL\",\"z\")redis.call(\"ZADD\",\"z\",1,0) 0', 2"
     })
     void aConcurrentIncrementCountsAfterTheRemovalOfManyMembers(String command, int left)
