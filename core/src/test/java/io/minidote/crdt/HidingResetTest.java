@@ -39,7 +39,7 @@ class HidingResetTest {
 
     /// @param other any update of an element
     /// @param removal of each element of a state
-    private record Kind<S extends Crdt<S, O, E>, O, E>(
+    record Kind<S extends Crdt<S, O, E>, O, E>(
             DataType<S, O, E> type,
             IntFunction<O> increment,
             Function<Random, O> other,
