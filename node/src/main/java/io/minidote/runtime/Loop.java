@@ -19,6 +19,9 @@ public final class Loop implements Runnable {
 
     private static final Duration TICK = Duration.ofMillis(20);
 
+    /// The same while own transactions are collected: only a turn sends the last ones.
+    private static final Duration SHORT_TICK = Duration.ofMillis(10);
+
     /// The same while nothing is due in the replica.
     private static final Duration REST = Duration.ofMillis(250);
 
@@ -161,7 +164,7 @@ public final class Loop implements Runnable {
     /// them.
     private void awaitMail() throws InterruptedException {
         resting = mayRest();
-        var pause = (resting ? REST : TICK).toNanos();
+        var pause = (resting ? REST : pacing.collectsUpdates() ? SHORT_TICK : TICK).toNanos();
         turnLock.unlock();
         try {
             var left = pause;

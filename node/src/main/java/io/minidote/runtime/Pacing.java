@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.replica.Input;
 import io.minidote.turn.Mail;
@@ -12,8 +13,9 @@ import java.util.List;
 /// So while many clients write here and peers write too, the transactions of a few turns leave
 /// together, and messages of peers join the next turn of clients.
 ///
-/// A steady stream of updates from distant peers shares turns, too: each waits for an eighth of the
-/// round trip, or for the next client. Otherwise nothing waits.
+/// If all peers are distant, the updates of a steady stream are collected for an eighth of the
+/// round trip. The sender does that. The receiver does it only for updates that come one by one;
+/// others at most join the next turn of its own steady clients. Otherwise nothing waits.
 ///
 /// Times are those of [System#nanoTime].
 final class Pacing {
@@ -41,17 +43,24 @@ final class Pacing {
 
     // Only the thread that takes a turn uses the rest.
 
+    /// The pause that the load of a busy replica asks for.
     private long pauseNanos;
 
     /// Until then messages don't wait for clients, because clients wait for messages: for strong
-    /// keys, or for copies.
+    /// keys, copies, rights, a barrier or a drain.
     private long urgentUntil;
 
     /// The wait for a shared turn that the distance of the peers allows.
     private long shareNanos;
 
-    /// Whether such a wait would have collected several transactions in the latest period.
-    private boolean isSteady;
+    /// Whether the peers leave that wait to the sender. Those of earlier releases would add theirs.
+    private boolean maySenderWait;
+
+    /// Whether such a wait would have covered several turns of clients in the latest period.
+    private boolean hasSteadyClients;
+
+    /// Whether the updates of peers wait here.
+    private boolean sharesTurns;
 
     private long decidedAt;
     private long nanosInTurns;
@@ -59,8 +68,10 @@ final class Pacing {
     private int requests;
     private int transactionsOfPeers;
 
-    Pacing(long now) {
+    /// The number of messages that these have come in.
+    private int pushesOfPeers;
 
+    Pacing(long now) {
         decidedAt = now;
         clientsExpectedUntil = now;
         urgentUntil = now;
@@ -68,14 +79,16 @@ final class Pacing {
     }
 
     /// @param roundTrip that of the nearest peer
-    void noteDistance(Duration roundTrip) {
+    /// @param level the format level in use
+    void notePeers(Duration roundTrip, int level) {
+        maySenderWait = Capability.ROUTES.isIn(level);
         var nanos = roundTrip.toNanos();
         shareNanos = nanos < DISTANT_NANOS ? 0 : Math.min(nanos / 8, LONGEST_SHARE_NANOS);
     }
 
     /// Whether messages may be left in the mailbox, so that the loop must not rest.
     boolean defersMessages(long now) {
-        return isSteady || expectsClients(now);
+        return sharesTurns || expectsClients(now);
     }
 
     /// Whether messages of peers should wait for the next turn of clients. For any thread.
@@ -93,9 +106,16 @@ final class Pacing {
         return now - sharedUntil < 0 ? mailbox.hasMoreThanFewUpdates() : mailbox.isUrgent();
     }
 
-    /// The pause between two pushes of own transactions to the peers.
-    long pauseNanos() {
-        return pauseNanos;
+    /// Whether own transactions are collected for distant peers.
+    boolean collectsUpdates() {
+        return hasSteadyClients && maySenderWait;
+    }
+
+    /// The pause between two pushes of own transactions to the peers, for a turn with this mail.
+    long pauseNanos(long now, List<Mail> mails) {
+        return collectsUpdates() && now - urgentUntil >= 0 && !isAwaited(mails)
+                ? Math.max(pauseNanos, shareNanos)
+                : pauseNanos;
     }
 
     /// A client waits for messages, so the next ones must not wait for clients.
@@ -105,15 +125,17 @@ final class Pacing {
 
     /// Counts a turn.
     void count(long began, long ended, List<Mail> mails) {
+        if (isAwaited(mails)) {
+            hurry(ended);
+        }
         var before = requests;
         for (var mail : mails) {
-            if (isAwaited(mail)) {
-                hurry(ended);
-            }
             if (mail instanceof Mail.Request) {
                 requests++;
             } else if (mail instanceof Mail.Message message) {
-                transactionsOfPeers += transactions(message.input().envelope().message());
+                var transactions = transactions(message.input().envelope().message());
+                transactionsOfPeers += transactions;
+                pushesOfPeers += Math.min(1, transactions);
             }
         }
         if (requests > before) {
@@ -124,17 +146,34 @@ final class Pacing {
         if (ended - decidedAt >= PERIOD_NANOS) {
             decide(ended);
         }
-        sharedUntil = isSteady && ended - urgentUntil >= 0 ? began + shareNanos : began;
+        sharedUntil = sharesTurns && ended - urgentUntil >= 0 ? began + shareNanos : began;
+    }
+
+    private static boolean isAwaited(List<Mail> mails) {
+        for (var mail : mails) {
+            if (isAwaited(mail)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isAwaited(Mail mail) {
-        return mail instanceof Mail.Request request && request.input() instanceof Input.Strong
-                || mail instanceof Mail.Message message
-                        && isAwaited(message.input().envelope().message());
+        return switch (mail) {
+            case Mail.Request request ->
+                    request.input() instanceof Input.Strong
+                            || request.input() instanceof Input.Drain;
+            case Mail.Message message -> isAwaited(message.input().envelope().message());
+            case Mail.Event event -> event.input() instanceof Input.ClientsHeld;
+        };
     }
 
     private static boolean isAwaited(PeerMessage message) {
-        return message instanceof PeerMessage.Strong || message instanceof PeerMessage.AskForReport;
+        return message instanceof PeerMessage.Strong
+                || message instanceof PeerMessage.AskForReport
+                || message instanceof PeerMessage.AskForRights
+                || message instanceof PeerMessage.AskForClock
+                || message instanceof PeerMessage.ShownClock;
     }
 
     private static int transactions(PeerMessage message) {
@@ -151,13 +190,19 @@ final class Pacing {
                 isBusy(period)
                         ? Math.min(TURNS_TOGETHER * period / turnsOfClients, LONGEST_PAUSE_NANOS)
                         : 0;
-
-        isSteady = transactionsOfPeers * shareNanos >= 2 * period;
+        hasSteadyClients = isSteady(turnsOfClients, period);
+        var comeOneByOne = 2 * pushesOfPeers > transactionsOfPeers;
+        sharesTurns = isSteady(transactionsOfPeers, period) && (comeOneByOne || hasSteadyClients);
         decidedAt = now;
         nanosInTurns = 0;
         turnsOfClients = 0;
         requests = 0;
         transactionsOfPeers = 0;
+        pushesOfPeers = 0;
+    }
+
+    private boolean isSteady(int events, long period) {
+        return events * shareNanos >= 2 * period;
     }
 
     private boolean isBusy(long period) {

@@ -211,8 +211,9 @@ final class Turns {
         inputs.add(node.writer.roomInput(room));
         var usual = inputs.size();
         node.failover.addStall(began, inputs);
-        if (pacing.pauseNanos() != toldPause) {
-            toldPause = pacing.pauseNanos();
+        var pause = pacing.pauseNanos(began, mails);
+        if (pause != toldPause) {
+            toldPause = pause;
             inputs.add(new Input.Pace(Duration.ofNanos(toldPause)));
         }
         if (node.options.memory().needsRoom() != toldShort) {
@@ -345,7 +346,7 @@ final class Turns {
         seen.states().fetching().ifPresent(this::checkDonor);
         node.link.ifPresent(link -> {
             var links = link.status();
-            pacing.noteDistance(shortestRoundTrip(links));
+            pacing.notePeers(shortestRoundTrip(links), node.gateway.view().level());
             statusReader.traffic().note(seen.upgrade().sites(), links.peers());
         });
         node.writer.noteMemory(seen.memory().used());
