@@ -85,9 +85,13 @@ final class G1Heap implements HeapRoom.Heap {
         return options.getVMOption(name).getValue();
     }
 
-    /// Lets G1 mark an idle heap more rarely if it is large.
-    void spaceIdleMarkings() {
-        var millis = idleMillis * (1 + content() / (64 << 20));
+    @Override
+    public long idleIntervalMillis() {
+        return idleMillis;
+    }
+
+    @Override
+    public void collectAfter(long millis) {
         if (millis != spacedMillis) {
             spacedMillis = millis;
             options.setVMOption("G1PeriodicGCInterval", Long.toString(millis));

@@ -37,6 +37,12 @@ final class HeapRoom {
 
     private static final int MOST_COMPACTIONS = 6;
 
+    /// G1 collects an idle heap this number of times. Old versions of data need several of them.
+    static final int IDLE_COLLECTIONS = 6;
+
+    /// The time between them grows by one interval with each such part of the content.
+    private static final long CONTENT_PER_INTERVAL = 64 << 20;
+
     /// Sizes are bytes.
     interface Heap {
         long size();
@@ -59,6 +65,12 @@ final class HeapRoom {
         /// The time of the compilers so far.
         long compiledMillis();
 
+        /// `G1PeriodicGCInterval` in jvm.options.
+        long idleIntervalMillis();
+
+        /// Sets the time without a collection after which G1 begins one; 0 for never.
+        void collectAfter(long millis);
+
         /// Sets the bounds of the free share, in percent, for the markings that others begin.
         void keepFree(int least, int most);
 
@@ -74,6 +86,7 @@ final class HeapRoom {
 
     private final Heap heap;
     private final YoungGeneration generation;
+    private final Idleness idleness = new Idleness();
 
     /// The size that the young generation should have.
     private long young;
@@ -87,6 +100,7 @@ final class HeapRoom {
 
     private boolean isBusy;
     private boolean isLoading;
+    private long weight;
 
     private long markings = -1;
     private long totalAtMarking;
@@ -100,6 +114,14 @@ final class HeapRoom {
 
     private int looksUntilShrinking = LOOKS;
     private int looksToKeep;
+
+    /// The time of the latest attempt to shrink, if it has failed; else 0.
+    private long stuckAt;
+
+    /// The time of the latest [#relieve], and the bytes beyond the limit that it has left.
+    private long relievedAt;
+
+    private long excessLeft;
 
     /// The size at which the heap last refused to grow, as it does at `-Xmx`.
     private long largest;
@@ -129,6 +151,17 @@ final class HeapRoom {
         this.isLoading = isLoading;
     }
 
+    /// Notes the weight of the node's data.
+    void setWeight(long bytes) {
+        weight = bytes;
+    }
+
+    /// Whether [#relieve] may return memory that an earlier call has left.
+    boolean mayRelieveMore() {
+        return heap.size() - ceiling > excessLeft + LEAST_ROOM
+                || idleness.allowsRetry(relievedAt, lookedAt);
+    }
+
     /// Collects the whole heap, and returns the memory beyond its limit.
     ///
     /// @param compacts whether the garbage between live objects must go, too
@@ -142,6 +175,8 @@ final class HeapRoom {
                 heap.mark(0, size);
             }
         }
+        relievedAt = lookedAt;
+        excessLeft = heap.size() - ceiling;
         largest = 0;
         aim(allocated, generation.recent());
     }
@@ -161,6 +196,8 @@ final class HeapRoom {
         allocated = total;
         lookedAt = millis;
         var recent = measureLoad();
+        idleness.look(generation.recent() >= ACTIVE, weight, millis);
+        spaceIdleCollections();
 
         var wasBusy = isBusy;
         isBusy = recent >= young;
@@ -180,12 +217,19 @@ final class HeapRoom {
                 heap.mark(live + room, Math.max(most, Math.min(ceiling - SMALL, most + slack)));
                 largest = heap.size() == size && size < live + room / 2 ? size : 0;
             }
-        } else if (looksUntilShrinking == 0 && isTooLarge(size, room)) {
+        } else if (looksUntilShrinking == 0
+                && isTooLarge(size, room)
+                && idleness.allowsRetry(stuckAt, millis)) {
             shrink(total, recent, room);
         }
         // The collections of this method are no cost of the load.
         collections = heap.collections();
         pausedMillis = heap.pausedMillis();
+    }
+
+    private void spaceIdleCollections() {
+        var interval = heap.idleIntervalMillis() * (1 + heap.content() / CONTENT_PER_INTERVAL);
+        heap.collectAfter(idleness.millis(lookedAt) > IDLE_COLLECTIONS * interval ? 0 : interval);
     }
 
     /// Chooses the young generation, and returns the allocated bytes that need room.
@@ -241,6 +285,7 @@ final class HeapRoom {
         isCompact = true;
         var hasShrunk = heap.size() < begin - 2 * LEAST_ROOM;
         var isStuck = !hasShrunk && (!isBusy || isTooLarge(heap.size(), firstRoom));
+        stuckAt = isStuck ? lookedAt : 0;
         looksUntilShrinking = isStuck ? 6 * LOOKS : isBusy ? LOOKS : SETTLING;
     }
 

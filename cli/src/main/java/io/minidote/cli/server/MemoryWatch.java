@@ -14,6 +14,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,8 @@ final class MemoryWatch {
     /// The rest between two collections, in lengths of the first.
     private static final int REST_TO_WORK = 4;
 
-    private record Served(MemoryGuard guard, RedisDoor door, BooleanSupplier isLoading) {}
+    private record Served(
+            MemoryGuard guard, RedisDoor door, BooleanSupplier isLoading, LongSupplier weight) {}
 
     private final MemoryBudget budget = ProcessMemory.BUDGET;
     private final MemoryPlan plan;
@@ -72,7 +74,8 @@ final class MemoryWatch {
                 new Served(
                         server.node().memoryGuard(),
                         server.redisDoor(),
-                        () -> server.node().serving() instanceof Serving.NotYet);
+                        () -> server.node().serving() instanceof Serving.NotYet,
+                        () -> server.node().view().objects().weight());
         LockSupport.unpark(sizer);
     }
 
@@ -199,11 +202,11 @@ final class MemoryWatch {
             if (now >= nextLook) {
                 var known = served;
                 room.setLoading(known == null || known.isLoading().getAsBoolean());
+                room.setWeight(known == null ? 0 : known.weight().getAsLong());
                 room.look(
                         threads.getTotalThreadAllocatedBytes()
                                 - threads.getCurrentThreadAllocatedBytes(),
                         now);
-                heap.spaceIdleMarkings();
                 nextLook = runtime.getUptime() + LOOK_MILLIS;
             }
             var node = served;
@@ -215,7 +218,7 @@ final class MemoryWatch {
                             && heap.content() > leastContent + free;
             var isWanted =
                     isFilling
-                            || heap.size() > Math.max(ceiling, smallest)
+                            || heap.size() > Math.max(ceiling, smallest) && room.mayRelieveMore()
                             || node != null && node.guard().isScarce();
             // While a reader keeps the memory, collections free little, and take its processor.
             var isUrgent = node != null && node.guard().awaitsCollection();

@@ -14,6 +14,7 @@ class HeapRoomTest {
     private static final long YOUNG = 128 * MIB;
     private static final long BUSY = 100 * MIB;
     private static final long CALM = MIB / 10;
+    private static final int MINUTE = 240;
 
     /// Resizes itself as G1 does.
     private static final class ModelHeap implements HeapRoom.Heap {
@@ -29,6 +30,17 @@ class HeapRoomTest {
         long collections;
         long pausedMillis;
         long compiledMillis;
+        long periodMillis;
+
+        @Override
+        public long idleIntervalMillis() {
+            return 20_000;
+        }
+
+        @Override
+        public void collectAfter(long millis) {
+            periodMillis = millis;
+        }
 
         @Override
         public long compiledMillis() {
@@ -101,6 +113,7 @@ class HeapRoomTest {
                 heap.pausedMillis += pauseMillis;
             }
             millis += millisOfALook;
+            room.setWeight(heap.live);
             room.look(total, millis);
         }
     }
@@ -231,6 +244,56 @@ class HeapRoomTest {
         look(1_000, allocated);
 
         assertThat(heap.markings).isLessThan(2);
+    }
+
+    @Test
+    void periodicCollectionsEndUntilTheNextLoadOrChange() throws InterruptedException {
+        look(100, BUSY);
+        look(2 * MINUTE, CALM);
+        assertThat(heap.periodMillis).isEqualTo(20_000);
+        look(MINUTE, CALM);
+        assertThat(heap.periodMillis).isZero();
+
+        heap.live -= HeapRoom.LEAST_ROOM;
+        look(1, CALM);
+        assertThat(heap.periodMillis).isEqualTo(20_000);
+        look(3 * MINUTE, CALM);
+        assertThat(heap.periodMillis).isZero();
+
+        heap.live = 200 * MIB;
+        look(1, BUSY);
+        assertThat(heap.periodMillis).isEqualTo(80_000);
+    }
+
+    @Test
+    void idleHeapThatCannotShrinkIsTriedEverMoreRarely() throws InterruptedException {
+        heap.isFixed = true;
+        heap.size = 500 * MIB;
+        look(60 * MINUTE, CALM);
+        var markings = heap.markings;
+        look(60 * MINUTE, CALM);
+        assertThat(heap.markings - markings).isLessThanOrEqualTo(2);
+
+        heap.isFixed = false;
+        heap.live -= HeapRoom.LEAST_ROOM;
+        look(MINUTE, CALM);
+        assertThat(heap.size).isLessThan(30 * MIB);
+    }
+
+    @Test
+    void idleHeapBeyondItsLimitIsRelievedAgainWhenTheLimitFalls() throws InterruptedException {
+        heap.isFixed = true;
+        room.limitTo(50 * MIB);
+        look(10, CALM);
+        room.relieve(true);
+        assertThat(room.mayRelieveMore()).isTrue();
+
+        look(10 * MINUTE, CALM);
+        room.relieve(true);
+        look(MINUTE, CALM);
+        assertThat(room.mayRelieveMore()).isFalse();
+        room.limitTo(40 * MIB);
+        assertThat(room.mayRelieveMore()).isTrue();
     }
 
     @Test
