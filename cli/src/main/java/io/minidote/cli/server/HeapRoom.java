@@ -26,6 +26,9 @@ final class HeapRoom {
     /// With less in these looks, a node counts as idle.
     private static final long ACTIVE = 16 << 20;
 
+    /// With as much, the load is not modest, and leaves much garbage among the old objects.
+    private static final long HEAVY = 2L << 30;
+
     /// Up to this size, more room costs little memory and saves many markings.
     private static final long SMALL = 128 << 20;
 
@@ -115,6 +118,9 @@ final class HeapRoom {
     private int looksUntilShrinking = LOOKS;
     private int looksToKeep;
 
+    /// Until then the latest heavy load counts.
+    private long heavyUntil;
+
     /// The time of the latest attempt to shrink, if it has failed; else 0.
     private long stuckAt;
 
@@ -197,6 +203,9 @@ final class HeapRoom {
         lookedAt = millis;
         var recent = measureLoad();
         idleness.look(generation.recent() >= ACTIVE, weight, millis);
+        if (generation.recent() >= HEAVY) {
+            heavyUntil = millis + Idleness.PAUSE_MILLIS;
+        }
         spaceIdleCollections();
 
         var wasBusy = isBusy;
@@ -219,6 +228,7 @@ final class HeapRoom {
             }
         } else if (looksUntilShrinking == 0
                 && isTooLarge(size, room)
+                && !waitsForLoad(size)
                 && idleness.allowsRetry(stuckAt, millis)) {
             shrink(total, recent, room);
         }
@@ -258,7 +268,25 @@ final class HeapRoom {
 
     /// A marking takes time in proportion to the data, so it must return a share of the process.
     private long leastGain() {
-        return (live + heap.outside()) / (generation.recent() >= ACTIVE ? 8 : 32);
+        return leastGain(generation.recent() >= ACTIVE);
+    }
+
+    private long leastGain(boolean isActive) {
+        return (live + heap.outside()) / (isActive ? 8 : 32);
+    }
+
+    /// Whether a modest load pauses, and would not shrink a heap of this size. Shrinking and
+    /// growing again take seconds with much data.
+    private boolean waitsForLoad(long size) {
+        var room = leastActiveRoom();
+        return idleness.isPause(lookedAt)
+                && lookedAt >= heavyUntil
+                && size <= live + room + Math.max(room, leastGain(true));
+    }
+
+    /// A fuller heap would be marked at each collection.
+    private long leastActiveRoom() {
+        return Math.min(live / 3, live / 5 + SMALL / 2);
     }
 
     private boolean isFreed(long total) {
@@ -282,6 +310,7 @@ final class HeapRoom {
             }
         }
         largest = 0;
+        idleness.endPause();
         isCompact = true;
         var hasShrunk = heap.size() < begin - 2 * LEAST_ROOM;
         var isStuck = !hasShrunk && (!isBusy || isTooLarge(heap.size(), firstRoom));
@@ -306,8 +335,7 @@ final class HeapRoom {
                         : Math.min(live / 2, (live + 3 * SMALL) / 8);
         var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + forOld));
         if (recent >= ACTIVE) {
-            // A fuller heap would be marked at each collection.
-            room = Math.max(room, Math.min(live / 3, live / 5 + SMALL / 2));
+            room = Math.max(room, leastActiveRoom());
         }
         var allowed = Math.max(LEAST_ROOM, ceiling - live);
         room = Math.min(room, allowed);

@@ -212,6 +212,39 @@ class HeapRoomTest {
         assertThat(heap.markings).isEqualTo(markings);
     }
 
+    /// Returns the number of markings so far.
+    private int loadMuchDataModestly() throws InterruptedException {
+        heap.live = 600 * MIB;
+        heap.size = 1_200 * MIB;
+        look(MINUTE, 2 * MIB);
+        return heap.markings;
+    }
+
+    @Test
+    void largeHeapStaysInAPauseOfAModestLoadAndThenShrinksOnce() throws InterruptedException {
+        var markings = loadMuchDataModestly();
+        look(MINUTE, CALM);
+        look(10, 2 * MIB);
+        look(MINUTE, CALM);
+        assertThat(heap.markings).isEqualTo(markings);
+
+        look(HeapRoom.LOOKS + HeapRoom.SETTLING, CALM);
+        assertThat(heap.size).isLessThan(640 * MIB);
+        markings = heap.markings;
+        look(10 * MINUTE, CALM);
+        assertThat(heap.markings).isEqualTo(markings);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {-20, 20})
+    void heapShrinksWithoutAPauseAfterTheDataHasChanged(long mebibytes)
+            throws InterruptedException {
+        var _ = loadMuchDataModestly();
+        heap.live += mebibytes * MIB;
+        look(HeapRoom.LOOKS + HeapRoom.SETTLING, CALM);
+        assertThat(heap.size - heap.live).isLessThan(30 * MIB);
+    }
+
     @Test
     void calmNodeGetsRoomAtTheFirstLookOfALoad() throws InterruptedException {
         look(100, BUSY);
