@@ -26,6 +26,9 @@ final class HeapRoom {
     /// With less in these looks, a node counts as idle.
     private static final long ACTIVE = 16 << 20;
 
+    /// With as much, the load is not modest, and leaves much garbage among the old objects.
+    private static final long HEAVY = 2L << 30;
+
     /// Up to this size, more room costs little memory and saves many markings.
     private static final long SMALL = 128 << 20;
 
@@ -36,6 +39,12 @@ final class HeapRoom {
     private static final int MARKED_PERCENT = 86;
 
     private static final int MOST_COMPACTIONS = 6;
+
+    /// G1 collects an idle heap this number of times. Old versions of data need several of them.
+    static final int IDLE_COLLECTIONS = 6;
+
+    /// The time between them grows by one interval with each such part of the content.
+    private static final long CONTENT_PER_INTERVAL = 64 << 20;
 
     /// Sizes are bytes.
     interface Heap {
@@ -59,6 +68,12 @@ final class HeapRoom {
         /// The time of the compilers so far.
         long compiledMillis();
 
+        /// `G1PeriodicGCInterval` in jvm.options.
+        long idleIntervalMillis();
+
+        /// Sets the time without a collection after which G1 begins one; 0 for never.
+        void collectAfter(long millis);
+
         /// Sets the bounds of the free share, in percent, for the markings that others begin.
         void keepFree(int least, int most);
 
@@ -74,6 +89,7 @@ final class HeapRoom {
 
     private final Heap heap;
     private final YoungGeneration generation;
+    private final Idleness idleness = new Idleness();
 
     /// The size that the young generation should have.
     private long young;
@@ -87,6 +103,7 @@ final class HeapRoom {
 
     private boolean isBusy;
     private boolean isLoading;
+    private long weight;
 
     private long markings = -1;
     private long totalAtMarking;
@@ -100,6 +117,17 @@ final class HeapRoom {
 
     private int looksUntilShrinking = LOOKS;
     private int looksToKeep;
+
+    /// Until then the latest heavy load counts.
+    private long heavyUntil;
+
+    /// The time of the latest attempt to shrink, if it has failed; else 0.
+    private long stuckAt;
+
+    /// The time of the latest [#relieve], and the bytes beyond the limit that it has left.
+    private long relievedAt;
+
+    private long excessLeft;
 
     /// The size at which the heap last refused to grow, as it does at `-Xmx`.
     private long largest;
@@ -129,6 +157,17 @@ final class HeapRoom {
         this.isLoading = isLoading;
     }
 
+    /// Notes the weight of the node's data.
+    void setWeight(long bytes) {
+        weight = bytes;
+    }
+
+    /// Whether [#relieve] may return memory that an earlier call has left.
+    boolean mayRelieveMore() {
+        return heap.size() - ceiling > excessLeft + LEAST_ROOM
+                || idleness.allowsRetry(relievedAt, lookedAt);
+    }
+
     /// Collects the whole heap, and returns the memory beyond its limit.
     ///
     /// @param compacts whether the garbage between live objects must go, too
@@ -142,6 +181,8 @@ final class HeapRoom {
                 heap.mark(0, size);
             }
         }
+        relievedAt = lookedAt;
+        excessLeft = heap.size() - ceiling;
         largest = 0;
         aim(allocated, generation.recent());
     }
@@ -161,6 +202,11 @@ final class HeapRoom {
         allocated = total;
         lookedAt = millis;
         var recent = measureLoad();
+        idleness.look(generation.recent() >= ACTIVE, weight, millis);
+        if (generation.recent() >= HEAVY) {
+            heavyUntil = millis + Idleness.PAUSE_MILLIS;
+        }
+        spaceIdleCollections();
 
         var wasBusy = isBusy;
         isBusy = recent >= young;
@@ -180,12 +226,20 @@ final class HeapRoom {
                 heap.mark(live + room, Math.max(most, Math.min(ceiling - SMALL, most + slack)));
                 largest = heap.size() == size && size < live + room / 2 ? size : 0;
             }
-        } else if (looksUntilShrinking == 0 && isTooLarge(size, room)) {
+        } else if (looksUntilShrinking == 0
+                && isTooLarge(size, room)
+                && !waitsForLoad(size)
+                && idleness.allowsRetry(stuckAt, millis)) {
             shrink(total, recent, room);
         }
         // The collections of this method are no cost of the load.
         collections = heap.collections();
         pausedMillis = heap.pausedMillis();
+    }
+
+    private void spaceIdleCollections() {
+        var interval = heap.idleIntervalMillis() * (1 + heap.content() / CONTENT_PER_INTERVAL);
+        heap.collectAfter(idleness.millis(lookedAt) > IDLE_COLLECTIONS * interval ? 0 : interval);
     }
 
     /// Chooses the young generation, and returns the allocated bytes that need room.
@@ -214,7 +268,25 @@ final class HeapRoom {
 
     /// A marking takes time in proportion to the data, so it must return a share of the process.
     private long leastGain() {
-        return (live + heap.outside()) / (generation.recent() >= ACTIVE ? 8 : 32);
+        return leastGain(generation.recent() >= ACTIVE);
+    }
+
+    private long leastGain(boolean isActive) {
+        return (live + heap.outside()) / (isActive ? 8 : 32);
+    }
+
+    /// Whether a modest load pauses, and would not shrink a heap of this size. Shrinking and
+    /// growing again take seconds with much data.
+    private boolean waitsForLoad(long size) {
+        var room = leastActiveRoom();
+        return idleness.isPause(lookedAt)
+                && lookedAt >= heavyUntil
+                && size <= live + room + Math.max(room, leastGain(true));
+    }
+
+    /// A fuller heap would be marked at each collection.
+    private long leastActiveRoom() {
+        return Math.min(live / 3, live / 5 + SMALL / 2);
     }
 
     private boolean isFreed(long total) {
@@ -238,9 +310,11 @@ final class HeapRoom {
             }
         }
         largest = 0;
+        idleness.endPause();
         isCompact = true;
         var hasShrunk = heap.size() < begin - 2 * LEAST_ROOM;
         var isStuck = !hasShrunk && (!isBusy || isTooLarge(heap.size(), firstRoom));
+        stuckAt = isStuck ? lookedAt : 0;
         looksUntilShrinking = isStuck ? 6 * LOOKS : isBusy ? LOOKS : SETTLING;
     }
 
@@ -261,8 +335,7 @@ final class HeapRoom {
                         : Math.min(live / 2, (live + 3 * SMALL) / 8);
         var room = Math.max(LEAST_ROOM + live / 32, Math.min(recent, young + forOld));
         if (recent >= ACTIVE) {
-            // A fuller heap would be marked at each collection.
-            room = Math.max(room, Math.min(live / 3, live / 5 + SMALL / 2));
+            room = Math.max(room, leastActiveRoom());
         }
         var allowed = Math.max(LEAST_ROOM, ceiling - live);
         room = Math.min(room, allowed);
