@@ -23,6 +23,7 @@ module io.minidote.core {
             io.minidote.cli,
             io.minidote.doors,
             io.minidote.http,
+            io.minidote.migration,
             io.minidote.node,
             io.minidote.search;
     exports io.minidote.comparison to

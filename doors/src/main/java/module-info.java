@@ -18,8 +18,7 @@ module io.minidote.doors {
 
     exports io.minidote.doors.heap to
             io.minidote.cli,
-            io.minidote.http,
-            io.minidote.migration;
+            io.minidote.http;
     exports io.minidote.doors.redis;
     exports io.minidote.doors.redis.backup to
             io.minidote.migration;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.minidote.budget.MemoryBudget;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +26,7 @@ class HeapShortageTest {
 
     private static final long HEAP = 1 << 30;
 
-    private final MemoryBudget usual = FreeHeap.budget();
+    private final MemoryBudget usual = Charges.budget();
     private final AtomicInteger collections = new AtomicInteger();
 
     @TempDir private Path folder;
@@ -42,7 +42,7 @@ class HeapShortageTest {
 
     @AfterEach
     void stop() throws IOException {
-        FreeHeap.use(usual);
+        Charges.use(usual);
         from.close();
         to.close();
     }
@@ -50,7 +50,7 @@ class HeapShortageTest {
     /// Leaves only this room to requests, until two have been refused.
     private void limitRoom(int mebibytes) {
         var used = HEAP - HEAP / 16 - (mebibytes << 20);
-        FreeHeap.use(
+        Charges.use(
                 new MemoryBudget(
                         HEAP,
                         () -> collections.get() <= 2 ? used : 0,

@@ -6,12 +6,12 @@ import static io.minidote.cli.ShardsInTest.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.HeapFull;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
-import io.minidote.doors.heap.HeapFull;
 import io.minidote.local.NodePlace;
 import io.minidote.migration.move.Access;
 import io.minidote.migration.move.DatabaseMove;

@@ -13,14 +13,9 @@ import org.jspecify.annotations.Nullable;
 ///
 /// It measures, because weights show neither garbage, nor free blocks, nor the regions that large
 /// values fill. A server measures its whole process. In other programs only the heap is a limit.
+/// The queues of the links, the mailbox and the buffers of indexing have fixed limits, and count
+/// only as measured heap.
 public final class MemoryBudget {
-
-    /// The heap for a short element of an operation or a reply, without its bytes.
-    public static final int ELEMENT = 100;
-
-    /// The reason in the refusal of a request.
-    public static final String NO_ROOM =
-            "not enough memory for this request: split it, or raise memory.total or the heap (-Xmx)";
 
     /// A process grows by less than this between two regular measurements.
     private static final long AMPLE = 1L << 30;
@@ -38,6 +33,9 @@ public final class MemoryBudget {
     private final long largestHeap;
     private final LongSupplier used;
     private final long[] held = new long[Holder.values().length];
+
+    /// The bytes that requests were promised, and that no measurement includes yet.
+    private long reserved;
 
     private volatile long size;
     private volatile BooleanSupplier snapshotEnd = () -> false;
@@ -144,11 +142,37 @@ public final class MemoryBudget {
     public boolean fits(Claim claim, long bytes) {
         var known = latest;
         var isAmple = claim == Claim.MERGE && known != null && bytes <= free(claim, known) - AMPLE;
-        return isAmple || bytes <= room(claim, bytes);
+        return isAmple || bytes <= room(claim, bytes, true);
+    }
+
+    /// Promises bytes to a request until their [#release], if they fit beside all other promises.
+    ///
+    /// @param mayWait whether the thread may wait for a collection of the whole heap
+    public boolean tryReserve(long bytes, boolean mayWait) {
+        while (true) {
+            var needed = reserved() + bytes;
+            if (needed > room(Claim.REQUEST, needed, mayWait)) {
+                return false;
+            }
+            synchronized (this) {
+                if (reserved + bytes <= needed) {
+                    reserved += bytes;
+                    return true;
+                }
+            }
+        }
+    }
+
+    public synchronized void release(long bytes) {
+        reserved -= bytes;
+    }
+
+    public synchronized long reserved() {
+        return reserved;
     }
 
     /// After a collection there must be some more room, or each check would collect.
-    private long room(Claim claim, long needed) {
+    private long room(Claim claim, long needed, boolean mayWait) {
         var free = free(claim);
         if (needed <= free || claim == Claim.BACKGROUND) {
             return free;
@@ -161,22 +185,32 @@ public final class MemoryBudget {
         if (hasRoom != null) {
             return hasRoom.test(needed) ? needed : free - slack;
         }
-        if (claim == Claim.REQUEST && needed <= freeOfSurvivors(claim) - slack) {
+        // A young collection stops all threads for a moment, whichever of them asks for it.
+        if (!mayWait || claim == Claim.REQUEST && needed <= freeOfSurvivors(claim) - slack) {
             youngCollection.run();
             free = freeOfSurvivors(claim) - slack;
-            if (needed <= free) {
+            if (needed <= free || !mayWait) {
                 return free;
             }
         }
+        relieve(claim == Claim.REQUEST ? needed : Long.MAX_VALUE);
+        return freeOfSurvivors(claim) - slack;
+    }
+
+    /// Whether [#relieve] can make room for a request.
+    public boolean mayRelieve(long needed) {
+        return collects() && needed < size - reserve();
+    }
+
+    /// Frees all garbage, which may take seconds. A modest request also waits for the snapshot in
+    /// progress: beside one, a few updates can copy most leaves of a large collection.
+    public void relieve(long needed) {
         collect();
-        // Beside a snapshot, a few updates can copy most leaves of a large collection.
-        if (claim == Claim.REQUEST
-                && needed > freeOfSurvivors(claim) - slack
-                && needed <= size / 4
+        if (needed <= size / 4
+                && needed > freeOfSurvivors(Claim.REQUEST) - reserve() / 2
                 && snapshotEnd.getAsBoolean()) {
             collect();
         }
-        return freeOfSurvivors(claim) - slack;
     }
 
     /// The room without the newest objects. Other threads can fill the heap with garbage again
@@ -192,7 +226,8 @@ public final class MemoryBudget {
     /// @param taken the share of `needed` that the request has allocated already
     public long roomForRequest(long needed, long taken) {
         return Math.max(
-                size / 8, needed <= size / 8 ? 0 : taken + room(Claim.REQUEST, needed - taken));
+                size / 8,
+                needed <= size / 8 ? 0 : taken + room(Claim.REQUEST, needed - taken, true));
     }
 
     /// @param limit the most that the account may hold

@@ -1,7 +1,7 @@
 package io.minidote.replica;
 
 import io.minidote.base.Bytes;
-import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.Price;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Elements;
@@ -9,12 +9,6 @@ import java.util.List;
 
 /// The size of the changes of one request, measured before the writer runs them.
 public final class ChangeSize {
-
-    /// The heap for the draft, the effect and the new object of a change.
-    private static final int PER_CHANGE = 500;
-
-    /// The bytes of a value are copied to its object, to the frame, and to the frame's buffer.
-    private static final int COPIES = 3;
 
     private long changes;
     private long elements;
@@ -33,6 +27,12 @@ public final class ChangeSize {
             size.addBytes(change.key().key());
             OperationWalk.forEach(change.operation(), size::add);
         }
+        return size;
+    }
+
+    public static ChangeSize ofOperation(Object operation) {
+        var size = new ChangeSize();
+        OperationWalk.forEach(operation, size::add);
         return size;
     }
 
@@ -58,6 +58,10 @@ public final class ChangeSize {
         return bytes;
     }
 
+    public long elements() {
+        return elements;
+    }
+
     /// The length of the longest key or value.
     public int longest() {
         return longest;
@@ -65,6 +69,6 @@ public final class ChangeSize {
 
     /// An estimate of the heap that the writer needs for the changes.
     public long heap() {
-        return PER_CHANGE * changes + MemoryBudget.ELEMENT * elements + COPIES * bytes;
+        return Price.KEY.of(changes, 0) + Price.OPERATION.of(elements, bytes);
     }
 }

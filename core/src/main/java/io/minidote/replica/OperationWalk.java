@@ -25,6 +25,7 @@ public final class OperationWalk {
                 protected List<Method> computeValue(Class<?> type) {
                     return Stream.of(type.getRecordComponents())
                             .map(RecordComponent::getAccessor)
+                            .map(OperationWalk::opened)
                             .toList();
                 }
             };
@@ -53,6 +54,11 @@ public final class OperationWalk {
             case Optional<?> one -> one.ifPresent(each -> forEach(each, action));
             default -> {}
         }
+    }
+
+    private static Method opened(Method accessor) {
+        var _ = accessor.trySetAccessible(); // the operations of copies need not be public
+        return accessor;
     }
 
     private static Object read(Method component, Object record) {

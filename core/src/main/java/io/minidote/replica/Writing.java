@@ -89,6 +89,10 @@ public interface Writing {
         /// margin][#allowMargin].
         default void markAsLoad() {}
 
+        /// Asks that the request is dropped, and runs again when another thread has run `relief`.
+        /// If that is impossible or has happened already, the outcome of this run counts.
+        default void repeatAfter(Runnable relief) {}
+
         default boolean isLoad() {
             return false;
         }

@@ -2,7 +2,8 @@ package io.minidote.strong;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
-import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.HeapFull;
+import io.minidote.budget.Price;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
@@ -32,11 +33,7 @@ public final class Participant {
     /// The copies of a smaller call fit the spare heap.
     private static final int LARGE_CALL = 4 << 20;
 
-    /// A call is copied into its effect, frame and entry, and twice into each message.
-    private static final int COPIES = 8;
-
-    private static final Intent WITHOUT_ROOM =
-            _ -> new Intent.Outcome.Refused(MemoryBudget.NO_ROOM);
+    private static final Intent WITHOUT_ROOM = _ -> new Intent.Outcome.Refused(HeapFull.WHY);
     private final Host host;
     private final ReplicaId group;
     private final Quorum quorum;
@@ -147,7 +144,8 @@ public final class Participant {
 
     /// A voter can't refuse an entry, so the heap of the caller stands for those of all voters.
     private boolean hasRoomFor(long bytes) {
-        return bytes < LARGE_CALL || host.state().layout().fits().test(COPIES * bytes);
+        return bytes < LARGE_CALL
+                || host.state().layout().fits().test(Price.STRONG_CALL.of(0, bytes));
     }
 
     /// Gives up all calls: this replica or the group has ended.

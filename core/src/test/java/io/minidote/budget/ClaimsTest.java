@@ -37,6 +37,26 @@ class ClaimsTest {
     }
 
     @Test
+    void twoRequestsAreNotPromisedTheSameBytes() {
+        assertThat(budget.tryReserve(600, true)).isTrue();
+        assertThat(budget.tryReserve(600, true)).isFalse();
+        budget.release(600);
+        assertThat(budget.tryReserve(600, true)).isTrue();
+    }
+
+    @Test
+    void theWriterWaitsNeitherForACollectionNorForASnapshot() {
+        budget.awaitSnapshotsWith(() -> {
+            throw new AssertionError("waited");
+        });
+        garbage = 1_000;
+        assertThat(budget.tryReserve(300, false)).isFalse();
+        assertThat(collections).isZero();
+        budget.relieve(300);
+        assertThat(budget.tryReserve(300, false)).isTrue();
+    }
+
+    @Test
     void aRequestAlwaysGetsAnEighthOfTheHeap() {
         live = 1_500;
         garbage = 50;

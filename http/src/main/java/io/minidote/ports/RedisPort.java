@@ -1,7 +1,7 @@
 package io.minidote.ports;
 
 import io.minidote.base.Durations;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.options.ScriptOptions;
@@ -38,7 +38,7 @@ public record RedisPort(
                     Setting.LATENCY_MONITOR_THRESHOLD);
 
     static {
-        FreeHeap.use(ProcessMemory.BUDGET); // an embedded door must not force collections either
+        Charges.use(ProcessMemory.BUDGET); // an embedded door must not force collections either
     }
 
     public RedisDoor open() throws IOException {

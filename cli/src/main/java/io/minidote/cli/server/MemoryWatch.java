@@ -2,7 +2,7 @@ package io.minidote.cli.server;
 
 import com.sun.management.ThreadMXBean;
 import io.minidote.budget.MemoryBudget;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.memory.MemoryGuard;
@@ -60,7 +60,7 @@ final class MemoryWatch {
         ProcessMemory.own();
         var watch = new MemoryWatch(plan);
         watch.budget.limitTo(plan.largestHeap());
-        FreeHeap.use(watch.budget);
+        Charges.use(watch.budget);
         watch.sizer.start();
         return watch;
     }

@@ -1,6 +1,5 @@
-/// Refuses requests that would fill the heap.
+/// Limits the memory of requests and of unsent output.
 ///
 /// The size of a request says little about its memory: a few bytes can copy a large object many
-/// times. So large steps ask [io.minidote.doors.heap.FreeHeap] first, and long loops are measured
-/// by [io.minidote.doors.heap.HeapMeter].
+/// times. So each request has its [io.minidote.doors.heap.Charges].
 package io.minidote.doors.heap;

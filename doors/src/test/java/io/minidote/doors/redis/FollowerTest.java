@@ -3,7 +3,7 @@ package io.minidote.doors.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.budget.MemoryBudget;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.programs.Cases;
 import io.minidote.programs.Program;
@@ -436,14 +436,14 @@ return all
         a.ask("XREADGROUP", "GROUP", "g", "c", "COUNT", "1500", "STREAMS", "x", ">");
         follow(Program.VALKEY);
         catchUp();
-        var usual = FreeHeap.budget();
-        FreeHeap.use(new MemoryBudget(256 << 10, () -> 0, () -> {}));
+        var usual = Charges.budget();
+        Charges.use(new MemoryBudget(256 << 10, () -> 0, () -> {}));
         try {
             a.ask("XTRIM", "x", "MAXLEN", "1800");
             a.ask("LTRIM", "list", "1200", "-1");
             catchUp();
         } finally {
-            FreeHeap.use(usual);
+            Charges.use(usual);
         }
         assertSameData();
         assertThat(redis.ask("INFO", "commandstats")).contains("cmdstat_unlink:calls=2,");

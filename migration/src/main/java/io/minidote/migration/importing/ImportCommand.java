@@ -1,12 +1,12 @@
 package io.minidote.migration.importing;
 
+import io.minidote.budget.HeapFull;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.DurationConverter;
 import io.minidote.client.ExitCode;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
 import io.minidote.client.Target;
-import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.ingest.JsonDialect;
 import io.minidote.migration.load.Progress;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.minidote.migration.load;
 
+import io.minidote.budget.HeapFull;
 import io.minidote.client.Reply;
-import io.minidote.doors.heap.HeapFull;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;

@@ -2,8 +2,8 @@ package io.minidote.migration.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.minidote.budget.HeapFull;
 import io.minidote.client.RespConnection;
-import io.minidote.doors.heap.HeapFull;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -1,7 +1,7 @@
 package io.minidote.search.index;
 
 import io.minidote.base.Bytes;
-import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.Price;
 import io.minidote.search.aggregate.Aggregation;
 import io.minidote.search.aggregate.Pipeline;
 import io.minidote.search.query.BestRows;
@@ -315,7 +315,7 @@ public final class Searcher {
                 source.readAll(
                         budget::reserve,
                         (name, value) -> {
-                            var weight = MemoryBudget.ELEMENT + name.length() + value.weight();
+                            var weight = Price.LIST.of(1, name.length() + value.weight());
                             budget.step();
                             budget.hold(weight);
                             held[0] += weight;

@@ -68,11 +68,6 @@ record PreparedSearches(Node node) implements Fact.Preparation {
         public Object moment() {
             return data.moment();
         }
-
-        @Override
-        public ReadContext metered(Request request) {
-            return new Context(data.metered(request), replies);
-        }
     }
 
     /// The action of these rows.

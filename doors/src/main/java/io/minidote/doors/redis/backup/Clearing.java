@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.backup;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.HeapFull;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -16,8 +17,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.crdt.dots.Sums;
 import io.minidote.crdt.pieces.Piece;
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.data.Arrivals;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.RefusalCode;
@@ -84,7 +84,7 @@ final class Clearing {
 
     private static boolean fitsHeap(GrowOnlyMap map) {
         try {
-            FreeHeap.require(RESET_HEAP * map.size());
+            Charges.bytes(RESET_HEAP * map.size());
             return true;
         } catch (HeapFull _) {
             return false;

@@ -4,11 +4,12 @@ import static io.minidote.doors.redis.command.CommandGroup.MINIDOTE;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.TwoPhaseSet;
 import io.minidote.crdt.pieces.Piece;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Fact;
@@ -60,9 +61,6 @@ public final class RestoreCommands {
     private static final Answer KEPT = new Answer.Status("KEPT");
     private static final Answer INCOMPLETE = new Answer.Status("INCOMPLETE");
 
-    /// A portion is copied into its pieces, into its object, and into the transaction.
-    private static final int COPIES = 3;
-
     private RestoreCommands() {}
 
     private static Answer clear(Writing writing, Request request) {
@@ -98,13 +96,13 @@ public final class RestoreCommands {
         if (words.size() == 1) {
             return words.getFirst();
         }
-        FreeHeap.require(words.stream().mapToLong(Bytes::length).sum());
+        Charges.bytes(words.stream().mapToLong(Bytes::length).sum());
         return ByteWriter.joined(words.toArray(Bytes[]::new));
     }
 
     /// Precedes the writing of some data.
     public static void requireRoom(List<Bytes> data) {
-        FreeHeap.require(COPIES * data.stream().mapToLong(Bytes::length).sum());
+        Charges.report(Price.PORTION, 0, data.stream().mapToLong(Bytes::length).sum());
     }
 
     /// Each portion sets the expiry, so a key that expires between two portions leaves no rest.

@@ -3,7 +3,7 @@ package io.minidote.doors.redis.client;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.stream.StreamReaders;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.heap.OutputBudget;
 import io.minidote.doors.redis.backpressure.LargeRequests;
 import io.minidote.doors.redis.backpressure.Pause;
@@ -89,7 +89,7 @@ public final class DoorContext implements ScriptContext {
     private final Semaphore exports = new Semaphore(EXPORTS);
     private final RedisRoutes routes;
 
-    private final ScriptCache scripts = new ScriptCache(FreeHeap.budget());
+    private final ScriptCache scripts = new ScriptCache(Charges.budget());
     private final RunningScript runningScript;
 
     private final Users users;

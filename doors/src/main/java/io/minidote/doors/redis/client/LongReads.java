@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.client;
 
 import io.minidote.crdt.StringValue;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -62,7 +63,11 @@ public final class LongReads {
         }
         var keys = route.command().keys().in(request.from(0)).orElse(List.of());
         var kept = new KeptObjects(context, request.bucket(), keys);
-        return new Answer.Apart(() -> reading.answer(kept, request));
+        return new Answer.Apart(() -> {
+            try (var _ = Charges.open()) {
+                return reading.answer(kept, request);
+            }
+        });
     }
 
     /// Whether encoding a reply takes long.

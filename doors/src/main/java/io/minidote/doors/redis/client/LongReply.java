@@ -1,6 +1,6 @@
 package io.minidote.doors.redis.client;
 
-import io.minidote.doors.heap.HeapFull;
+import io.minidote.budget.HeapFull;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;

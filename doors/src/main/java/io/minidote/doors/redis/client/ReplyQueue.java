@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.client;
 
-import io.minidote.doors.heap.HeapFull;
-import io.minidote.doors.heap.HeldResults;
+import io.minidote.budget.HeapFull;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
@@ -11,6 +11,7 @@ import io.netty.channel.Channel;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -62,8 +63,8 @@ public final class ReplyQueue {
     /// Whether the held request waits for the end of CLIENT PAUSE.
     private boolean paused;
 
-    /// The replies that were made behind unanswered requests.
-    private final HeldResults unsent = new HeldResults();
+    /// The memory of the replies that were made behind unanswered requests.
+    private final AtomicLong unsent = new AtomicLong();
 
     public ReplyQueue(Client client, Channel channel) {
         outgoing = new Outgoing(client, channel, this::clear, this::addMessage);
@@ -75,7 +76,7 @@ public final class ReplyQueue {
         return outgoing;
     }
 
-    public HeldResults unsent() {
+    public AtomicLong unsent() {
         return unsent;
     }
 
@@ -93,24 +94,21 @@ public final class ReplyQueue {
     /// are read.
     public boolean isFull() {
         return pending.size() + batched >= most
-                || !pending.isEmpty() && (sentBytes >= MOST_BYTES || unsent.isLarge());
+                || !pending.isEmpty()
+                        && (sentBytes >= MOST_BYTES || unsent.get() > Charges.budget().size() / 16);
     }
 
     /// Makes a reply, and counts its memory for [#isFull].
     public Answer metered(Supplier<Answer> reply) {
-        try {
-            return pending.isEmpty() ? reply.get() : unsent.measure(reply);
-        } catch (HeapFull full) {
-            return Errors.HEAP_FULL;
-        }
+        return Errors.unlessFull(pending.isEmpty() ? reply : () -> Charges.holding(unsent, reply));
     }
 
     /// The same for an intent, which is refused if earlier replies have filled the heap. The writer
     /// runs many requests of a pipeline before their first reply is sent.
     public Intent metered(Intent intent) {
         return intent.instead(writing -> {
-            try {
-                return unsent.add(() -> intent.on(writing));
+            try (var _ = Charges.open(writing)) {
+                return Charges.behind(unsent, () -> intent.on(writing));
             } catch (HeapFull full) {
                 return new Intent.Outcome.Refused(HeapFull.WHY);
             }
@@ -270,8 +268,8 @@ public final class ReplyQueue {
 
     /// Adds a request that has begun.
     public void add(Pending waiting) {
-        if (pending.isEmpty()) {
-            unsent.clear();
+        if (pending.isEmpty() && unsent.get() > 0) {
+            unsent.set(0);
         }
         sendBatch();
         pending.add(waiting);

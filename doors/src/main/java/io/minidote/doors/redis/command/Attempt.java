@@ -1,17 +1,22 @@
 package io.minidote.doors.redis.command;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.HeapFull;
+import io.minidote.budget.Price;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
+import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
+import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapFull;
-import io.minidote.doors.heap.HeapMeter;
+import io.minidote.crdt.ScoredSet;
+import io.minidote.crdt.json.JsonOperation;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.execution.InteractiveTransaction;
+import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
 import io.minidote.replica.RefusalCode;
 import io.minidote.replica.Writing;
@@ -25,28 +30,21 @@ import org.jspecify.annotations.Nullable;
 /// refused for memory: later commands rely on it, and the client could not foresee that.
 public class Attempt implements Writing, ReadContext {
 
-    /// The heap for a key in the index of blocked commands.
-    private static final long PER_AWAITED = 500;
-
-    /// The number of reads and updates between two checks of the heap.
-    private static final int STEPS = 16;
-
     /// From this weight on, the copies of a transaction may be logged in parts.
     private static final long LARGE_COPIES = 8 << 20;
-
-    /// The heap for each byte then: effects, the new objects, the encoded transaction and its
-    /// frames.
-    private static final int HEAP_OF_COPIES = 6;
 
     /// Begins the error of a script that the heap, or its own limit, has stopped.
     private static final String NO_MEMORY = "ERR not enough memory";
 
     private final Writing writing;
 
-    /// Made only for a command with many steps.
-    private @Nullable HeapMeter meter;
+    private final Charges memory = Charges.current();
 
-    private int steps;
+    /// The running command, and the charges before it has listed anything.
+    private @Nullable Request running;
+
+    private long chargedBefore;
+
     private int changes;
 
     /// The weight of its copies so far.
@@ -93,10 +91,12 @@ public class Attempt implements Writing, ReadContext {
         var before = changes;
         Answer answer;
         try {
-            FreeHeap.toWrite(request.size());
+            memory.charge(Price.WRITE, request.size(), 0);
+            running = request;
+            chargedBefore = memory.total();
             answer = changing.answer(this, request);
             if (answer instanceof Answer.Later later) {
-                FreeHeap.require(PER_AWAITED * later.objects().size());
+                memory.charge(Price.KEY, later.objects().size(), 0);
             }
         } catch (HeapFull full) {
             failed = HeapFull.WHY;
@@ -141,7 +141,7 @@ public class Attempt implements Writing, ReadContext {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
-        step();
+        memory.step();
         return writing.read(key);
     }
 
@@ -200,7 +200,7 @@ public class Attempt implements Writing, ReadContext {
     public void copies(long weight) {
         copied += weight;
         if (copied > LARGE_COPIES) {
-            FreeHeap.require(HEAP_OF_COPIES * copied);
+            memory.charge(Price.PARTS, 0, copied);
         }
         writing.copies(weight);
     }
@@ -212,7 +212,12 @@ public class Attempt implements Writing, ReadContext {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> Prepared<E> update(Key<S, O, E> key, O operation) {
-        step();
+        memory.step();
+        if (operation instanceof JsonOperation.All(var changes)) {
+            memory.charge(Price.LEAF, changes.size(), 0);
+        } else if (running != null && memory.total() - chargedBefore >= Price.LIST.of(2, 0)) {
+            chargeResult(key, operation, running.weight());
+        }
         var prepared = writing.update(key, operation);
         if (prepared instanceof Prepared.Effect<E>) {
             changes++;
@@ -228,12 +233,24 @@ public class Attempt implements Writing, ReadContext {
         return writing.time().millis();
     }
 
-    private void step() {
-        if (++steps % STEPS == 0) {
-            if (meter == null) {
-                meter = new HeapMeter();
-            }
-            meter.check();
+    /// Charges an operation that may be made of stored elements. The door has admitted the bytes of
+    /// the request, and a single long value can't be split.
+    private <S extends Crdt<S, O, E>, O, E> void chargeResult(
+            Key<S, O, E> key, O operation, long admitted) {
+        var size = ChangeSize.ofOperation(operation);
+        if (size.bytes() <= admitted) {
+            return;
         }
+        var heap =
+                Price.RESULT.of(size.elements(), size.bytes() - Math.max(admitted, size.longest()));
+        if (operation instanceof AddWinsSet.Operation.Remove
+                || operation instanceof ScoredSet.Operation.Remove) {
+            var others = Math.max(0, Extent.elements(writing.read(key)) - size.elements());
+            heap +=
+                    Math.min(
+                            size.bytes() / size.elements() * others,
+                            Price.LEAF.of(size.elements(), 0));
+        }
+        memory.charge(Price.COPY, 0, heap);
     }
 }

@@ -4,8 +4,9 @@ import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
 import static io.minidote.doors.redis.command.CommandGroup.SERVER;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.LastWriterWinsRegister;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
@@ -87,7 +88,7 @@ public final class Databases {
     }
 
     private static List<Bytes> keys(Bucket bucket, Predicate<Bytes> wanted) {
-        FreeHeap.toList(bucket.count());
+        Charges.report(Price.LIST, bucket.count(), 0);
         var keys = new ArrayList<Bytes>();
         var place = 0L;
         do {

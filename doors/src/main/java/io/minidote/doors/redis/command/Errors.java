@@ -1,15 +1,16 @@
 package io.minidote.doors.redis.command;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.HeapFull;
 import io.minidote.codec.ClockText;
 import io.minidote.crdt.Key;
-import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.Glob;
 import io.minidote.doors.redis.protocol.RawText;
 import io.minidote.replica.Response;
 import io.minidote.state.Move;
 import java.util.Locale;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Errors in Redis's words.
@@ -218,5 +219,14 @@ public final class Errors {
                             "this door asks for updates and clocks, not for what is answered with "
                                     + response.getClass().getSimpleName().toLowerCase(Locale.ROOT));
         };
+    }
+
+    /// The reply of work that changes nothing, or [#HEAP_FULL].
+    public static Answer unlessFull(Supplier<Answer> work) {
+        try {
+            return work.get();
+        } catch (HeapFull _) {
+            return HEAP_FULL;
+        }
     }
 }

@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
-import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.users.UserData;
 import io.minidote.replica.Writing;
 import io.minidote.state.Bucket;
@@ -27,14 +27,6 @@ public interface ReadContext extends UserData {
 
     /// What time it is, in milliseconds since 1970: what is seen has not expired long before that.
     long now();
-
-    /// The context for a request. If that has many words, its reads end with [HeapFull] before they
-    /// fill the heap.
-    default ReadContext metered(Request request) {
-        return request.size() > MeteredContext.FEW
-                ? new MeteredContext(this, new HeapMeter())
-                : this;
-    }
 
     /// @param clock that of the replica: a view may be older than now, and a life goes on
     static ReadContext of(View view, InstantSource clock) {
@@ -65,6 +57,7 @@ public interface ReadContext extends UserData {
 
             @Override
             public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
+                Charges.element();
                 return find(key.bucket(), key.key()).get(key.type());
             }
 
@@ -97,6 +90,7 @@ public interface ReadContext extends UserData {
         return new ReadContext() {
             @Override
             public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
+                Charges.element();
                 return writing.read(key);
             }
 

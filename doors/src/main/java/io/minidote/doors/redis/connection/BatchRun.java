@@ -1,12 +1,12 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.heap.HeldResults;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
 import io.minidote.replica.Writing;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The state that the calls of one batch share at the writer.
 ///
@@ -27,14 +27,14 @@ final class BatchRun {
     private volatile int state;
 
     private final Login login;
-    private final HeldResults unsent;
+    private final AtomicLong unsent;
     private Optional<User> user = Optional.empty();
 
     /// The index of the call that would block, or -1.
     private int stoppedAt = -1;
 
     /// @param unsent the replies of the client that are not written yet
-    BatchRun(Login login, HeldResults unsent) {
+    BatchRun(Login login, AtomicLong unsent) {
         this.login = login;
         this.unsent = unsent;
     }
@@ -51,7 +51,7 @@ final class BatchRun {
         return STATE.compareAndSet(this, WAITS, IS_GIVEN_UP);
     }
 
-    HeldResults unsent() {
+    AtomicLong unsent() {
         return unsent;
     }
 

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SessionToken;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.Pending;
@@ -268,7 +269,9 @@ public final class BlockingRequests {
                         waiting((Response response) -> {
                             if (response instanceof Response.Covered(var view)) {
                                 session.saw(view.clock());
-                                return replyQueue.metered(() -> meaning.apply(view));
+                                try (var _ = Charges.open()) {
+                                    return replyQueue.metered(() -> meaning.apply(view));
+                                }
                             }
                             return answer(response);
                         });

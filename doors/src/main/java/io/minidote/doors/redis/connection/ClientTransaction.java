@@ -2,7 +2,7 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.budget.Claim;
 import io.minidote.clock.HybridTime;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
@@ -310,7 +310,7 @@ public final class ClientTransaction {
                         opened.at(),
                         opened.view(),
                         time,
-                        bytes -> FreeHeap.budget().fits(Claim.REQUEST, bytes));
+                        bytes -> Charges.budget().fits(Claim.REQUEST, bytes));
         var begun = new OpenTransaction(opened.transaction(), sketch, door.options().limits());
         interactive = Optional.of(begun);
         beganBy = client.login().now();

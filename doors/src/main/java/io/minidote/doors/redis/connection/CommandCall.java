@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.access.MoveRefusals;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.client.RedisRoute;
@@ -119,9 +120,11 @@ final class CommandCall extends WriterCall {
                         request,
                         runner.user(ReadContext.of(writing)),
                         Permissions.Context.TOPLEVEL);
-        return refused.isPresent()
-                ? new Outcome.Done(refused.get())
-                : checkedAgain(again.on(writing));
+        try (var _ = Charges.open(writing)) {
+            return refused.isPresent()
+                    ? new Outcome.Done(refused.get())
+                    : checkedAgain(again.on(writing));
+        }
     }
 
     @Override

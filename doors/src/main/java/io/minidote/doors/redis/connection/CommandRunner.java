@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.heap.HeapFull;
+import io.minidote.budget.HeapFull;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.KeptKey;
 import io.minidote.doors.redis.client.LongReads;
@@ -74,12 +75,11 @@ final class CommandRunner {
         if (refused.isPresent()) {
             return done(route, request, began, refused.get());
         }
-        try {
-            var metered = context.metered(request);
+        try (var _ = Charges.open()) {
             var answer =
                     isWriter
-                            ? LongReads.answer(route, request, metered)
-                            : route.reading().answer(metered, request);
+                            ? LongReads.answer(route, request, context)
+                            : route.reading().answer(context, request);
             return done(route, request, began, answer, context);
         } catch (HeapFull full) {
             if (place == Permissions.Context.EXEC) {
@@ -107,13 +107,8 @@ final class CommandRunner {
 
     private Answer readKept(RedisRoute route, Request request, KeptKey kept) {
         var began = System.nanoTime();
-        try {
-            return done(
-                    route,
-                    request,
-                    began,
-                    LongReads.answer(route, request, kept.metered(request)),
-                    kept);
+        try (var _ = Charges.open()) {
+            return done(route, request, began, LongReads.answer(route, request, kept), kept);
         } catch (HeapFull full) {
             return done(route, request, began, Errors.HEAP_FULL);
         }

@@ -8,7 +8,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.backpressure.PatientClient;
 import io.minidote.doors.redis.command.Databases;
 import io.minidote.doors.redis.command.Deletion;
@@ -232,7 +232,7 @@ final class DatabaseFlush {
     }
 
     private void renewViewIfMemoryIsShort() {
-        var budget = FreeHeap.budget();
+        var budget = Charges.budget();
         if (deletedWeight > budget.size() / 32
                 && budget.free(Claim.BACKGROUND) < budget.size() / 2) {
             var newest = client.view(); // empty during a merge in place

@@ -1,9 +1,7 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapFull;
-import io.minidote.doors.heap.HeapMeter;
-import io.minidote.doors.heap.HeldResults;
+import io.minidote.budget.HeapFull;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.access.MoveRefusals;
 import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.client.Client;
@@ -32,7 +30,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The commands of a client since MULTI, which EXEC runs as one transaction.
@@ -125,7 +125,7 @@ final class Multi extends WriterCall {
                             .formatted(limits.query()));
         }
         try {
-            FreeHeap.toGrow(queue.size());
+            Charges.listed(queue.size());
         } catch (HeapFull full) {
             spoil();
             return Errors.HEAP_FULL;
@@ -220,7 +220,7 @@ final class Multi extends WriterCall {
 
     private Answer talk(List<Answer> others) {
         var answers = new ArrayList<>(others);
-        var held = new HeldResults();
+        var held = new AtomicLong();
         tracking.choose(choseCaching);
         for (var i = 0; i < queue.size(); i++) {
             var each = queue.get(i);
@@ -242,19 +242,15 @@ final class Multi extends WriterCall {
         return whole(answers);
     }
 
-    private Answer talk(Queued queued, Command.Talking talking, HeldResults held) {
-        try {
-            return runners.here()
-                    .refuses(
-                            queued.route(),
-                            queued.request(),
-                            client.login().now(),
-                            Permissions.Context.EXEC)
-                    .orElseGet(() ->
-                            held.add(() -> talking.answer(client.connected(), queued.request())));
-        } catch (HeapFull full) {
-            return Errors.HEAP_FULL;
-        }
+    private Answer talk(Queued queued, Command.Talking talking, AtomicLong held) {
+        Supplier<Answer> reply = () -> talking.answer(client.connected(), queued.request());
+        return runners.here()
+                .refuses(
+                        queued.route(),
+                        queued.request(),
+                        client.login().now(),
+                        Permissions.Context.EXEC)
+                .orElseGet(() -> Errors.unlessFull(() -> Charges.behind(held, reply)));
     }
 
     /// All replies. Another thread encodes them if any takes long.
@@ -287,10 +283,8 @@ final class Multi extends WriterCall {
 
     @Override
     Answer read(CommandRunner runner, ReadContext context) {
-        try {
-            return runEach(runner, context, runner.user(context), null);
-        } catch (HeapFull full) {
-            return Errors.HEAP_FULL;
+        try (var _ = Charges.open()) {
+            return Errors.unlessFull(() -> runEach(runner, context, runner.user(context), null));
         } finally {
             showExec.run();
         }
@@ -305,10 +299,6 @@ final class Multi extends WriterCall {
             }
             var attempt = new Attempt(writing);
             return attempt.outcome(runEach(runners.atWriter(), attempt, user, attempt));
-        } catch (HeapFull full) {
-            return onlyLooks()
-                    ? new Outcome.Done(Errors.HEAP_FULL)
-                    : new Outcome.Refused(HeapFull.WHY);
         } finally {
             showExec.run();
         }
@@ -322,16 +312,16 @@ final class Multi extends WriterCall {
             ReadContext context,
             Optional<User> first,
             @Nullable Attempt attempt) {
-        var meter = new HeapMeter();
+        var memory = Charges.current();
         var answers = new ArrayList<Answer>(queue.size());
         for (var each : queue) {
             if (attempt != null && attempt.hasFailed()) {
                 break;
             }
             if (each.route().isSmall()) {
-                meter.step();
+                memory.step();
             } else {
-                meter.check();
+                memory.measure();
             }
             var user = changesUsers ? runner.user(context) : first;
             if (each.route().isRead()) {

@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.budget.HeapFull;
 import io.minidote.crdt.Key;
-import io.minidote.doors.heap.HeapFull;
-import io.minidote.doors.heap.HeldResults;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.ReadContext;
@@ -18,6 +18,7 @@ import io.minidote.shard.Slots;
 import io.minidote.state.TakenBack;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// The commands of a client from MINIDOTE.BEGIN to MINIDOTE.COMMIT. Each is answered at once, from
 /// the transaction's view and its own changes, which other clients do not see before the commit.
@@ -30,7 +31,8 @@ final class OpenTransaction {
     /// Empty once a commit is impossible.
     private Optional<InteractiveTransaction> sketch;
 
-    private final HeldResults changes = new HeldResults();
+    /// The memory of its changes, which the commit makes once more.
+    private final AtomicLong changes = new AtomicLong();
 
     private String over = "";
     private long bytes;
@@ -83,10 +85,10 @@ final class OpenTransaction {
         }
         var here = sketch.get();
         var reading = command.reading();
-        try {
+        try (var _ = Charges.open()) {
             return reading.isPresent()
-                    ? reading.get().answer(ReadContext.of(here).metered(request), request)
-                    : changes.add(() -> change(here, command, request));
+                    ? reading.get().answer(ReadContext.of(here), request)
+                    : Charges.behind(changes, () -> change(here, command, request));
         } catch (HeapFull full) {
             end(HeapFull.WHY);
             return state();
@@ -127,13 +129,11 @@ final class OpenTransaction {
     /// All changes, as one intent.
     Intent intent() {
         var intent = new WithCopyNeed(sketch.orElseThrow().intent(Answer.OK), copyNeed);
-        return intent.instead(writing -> {
-            try {
-                changes.requireCopy();
-            } catch (HeapFull full) {
-                return new Intent.Outcome.Refused(HeapFull.WHY);
-            }
-            return intent.on(writing);
-        });
+        try {
+            Charges.bytes(Math.min(changes.get(), Charges.budget().size() / 2));
+            return intent;
+        } catch (HeapFull _) {
+            return intent.instead(_ -> new Intent.Outcome.Refused(HeapFull.WHY));
+        }
     }
 }

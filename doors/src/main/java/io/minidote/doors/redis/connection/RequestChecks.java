@@ -1,7 +1,8 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapFull;
+import io.minidote.budget.HeapFull;
+import io.minidote.budget.Price;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.access.MoveRefusals;
 import io.minidote.doors.redis.access.RequestAccess;
@@ -152,7 +153,7 @@ final class RequestChecks {
             return Optional.of(Errors.wrongArity(command.name()));
         }
         try {
-            FreeHeap.toList(request.size());
+            Charges.report(Price.LIST, request.size(), 0);
         } catch (HeapFull full) {
             return Optional.of(Errors.HEAP_FULL);
         }

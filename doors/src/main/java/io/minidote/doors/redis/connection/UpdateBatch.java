@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.heap.HeldResults;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.Pending;
@@ -12,6 +11,7 @@ import io.minidote.replica.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -60,7 +60,7 @@ final class UpdateBatch implements Batch, Pending.Batch, Consumer<Response> {
     UpdateBatch(
             Client client,
             ClientSession session,
-            HeldResults unsent,
+            AtomicLong unsent,
             int expected,
             Consumer<UpdateBatch> send) {
         this.client = client;

@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.heap.HeapFull;
+import io.minidote.budget.HeapFull;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.access.MoveRefusals;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.command.Errors;
@@ -77,6 +78,16 @@ abstract class WriterCall implements Intent, Intent.Facts, Forwardable {
 
     @Override
     public final Outcome on(Writing writing) {
+        try (var _ = Charges.open(writing)) {
+            return runInBatch(writing);
+        } catch (HeapFull _) {
+            return onlyLooks()
+                    ? new Outcome.Done(Errors.HEAP_FULL)
+                    : new Outcome.Refused(HeapFull.WHY);
+        }
+    }
+
+    private Outcome runInBatch(Writing writing) {
         var shared = batch;
         if (shared == null) {
             return run(writing, runners.atWriter().user(ReadContext.of(writing)));
@@ -84,7 +95,11 @@ abstract class WriterCall implements Intent, Intent.Facts, Forwardable {
         if (!shared.begin()) {
             return NOT_RUN;
         }
-        var outcome = isSmall() ? run(writing, shared.user(writing)) : metered(writing, shared);
+        // The writer runs many calls of a pipeline before their first reply is sent.
+        var outcome =
+                isSmall()
+                        ? run(writing, shared.user(writing))
+                        : Charges.behind(shared.unsent(), () -> run(writing, shared.user(writing)));
         if (changesUsers()) {
             shared.forgetUser();
         }
@@ -93,17 +108,5 @@ abstract class WriterCall implements Intent, Intent.Facts, Forwardable {
             return NOT_RUN;
         }
         return outcome;
-    }
-
-    /// The writer runs many calls of a pipeline before their first reply is sent. So a call is
-    /// refused if earlier replies have filled the heap.
-    private Outcome metered(Writing writing, BatchRun shared) {
-        try {
-            return shared.unsent().add(() -> run(writing, shared.user(writing)));
-        } catch (HeapFull full) {
-            return onlyLooks()
-                    ? new Outcome.Done(Errors.HEAP_FULL)
-                    : new Outcome.Refused(HeapFull.WHY);
-        }
     }
 }

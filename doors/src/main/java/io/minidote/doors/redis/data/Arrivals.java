@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Field;
@@ -9,7 +10,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.pieces.Piece;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.RedisType;
@@ -28,9 +29,10 @@ public final class Arrivals {
         if (piece.type() == EntryStream.TYPE && !writing.isUpgraded()) {
             return Errors.NO_STREAMS_YET;
         }
-        FreeHeap.toWrite(piece.words().size());
+        Charges.report(Price.WRITE, piece.words().size(), 0);
         if (piece.type().hasJsonValues()) {
-            FreeHeap.toStoreJson(piece.words());
+            Charges.report(
+                    Price.DOCUMENT, 0, piece.words().stream().mapToLong(Price::inRegions).sum());
         }
         var cleared = continues ? Answer.OK : KeySpace.clear(writing, bucket, key);
         var target = new Pieces.Target(writing.level(), writing.expiredUpTo());

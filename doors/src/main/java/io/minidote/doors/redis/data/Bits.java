@@ -5,7 +5,7 @@ import static io.minidote.doors.redis.command.CommandGroup.BITMAP;
 import io.minidote.base.Bytes;
 import io.minidote.base.PatchedBytes;
 import io.minidote.crdt.Edit;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -318,7 +318,7 @@ public final class Bits {
             if (source.isEmpty()) {
                 return Errors.WRONG_TYPE;
             }
-            FreeHeap.require(2L * source.get().length());
+            Charges.bytes(2L * source.get().length());
             sources.add(source.get().value());
         }
         var combined = combined(how.get(), sources);

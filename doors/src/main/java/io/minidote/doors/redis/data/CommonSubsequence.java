@@ -2,7 +2,7 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.StringValue;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -82,7 +82,7 @@ final class CommonSubsequence {
                     "Insufficient memory, transient memory for LCS exceeds %d bytes"
                             .formatted(LARGEST * Integer.BYTES));
         }
-        FreeHeap.require((first.length() + 1L) * (second.length() + 1L) * Integer.BYTES);
+        Charges.bytes((first.length() + 1L) * (second.length() + 1L) * Integer.BYTES);
         var common = new CommonSubsequence(first.value(), second.value());
         if (options.length()) {
             return Answer.number(common.length());

@@ -9,7 +9,7 @@ import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.pieces.Description;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Databases;
@@ -162,13 +162,13 @@ public final class Copies {
     /// @param from the key of the other object
     public static <S extends Crdt<S, O, E>, O, E> Answer make(
             Writing writing, S value, Key<S, O, E> copy, Bytes from) {
-        FreeHeap.require(Extent.ofCopy(value));
+        Charges.bytes(Extent.ofCopy(value));
         var operations = Description.copy(copy.type(), value, writing.level());
         if (operations.isEmpty()) {
             return notCopied(copy.type(), from);
         }
         // Each change repeats the key in the log, and in the list for watches while that grows.
-        FreeHeap.require(4L * operations.get().size() * (copy.key().length() - USUAL_KEY));
+        Charges.bytes(4L * operations.get().size() * (copy.key().length() - USUAL_KEY));
         for (var operation : operations.get()) {
             if (writing.update(copy, operation) instanceof Prepared.Refused<E>(var why)) {
                 return Answer.error(why);

@@ -9,7 +9,7 @@ import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Pieces;
 import io.minidote.crdt.pieces.Piece;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -75,7 +75,7 @@ public final class Dumps {
     private static <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(
             ReadContext context, Key<S, O, E> key) {
         var object = context.read(key);
-        FreeHeap.require(2 * Extent.ofCopy(object));
+        Charges.bytes(2 * Extent.ofCopy(object));
         return new Payload.Item<>(key.type(), object);
     }
 
@@ -159,7 +159,7 @@ public final class Dumps {
             return NOT_WHOLE;
         }
         // A copy without the seal, a text, and long strings that take twice their size.
-        FreeHeap.require(4L * request.word(3).length());
+        Charges.bytes(4L * request.word(3).length());
         return switch (Payload.read(request.word(3))) {
             case Decoded.Malformed<List<Payload.Item<?, ?, ?>>> _ -> BAD_DATA;
             case Decoded.Value<List<Payload.Item<?, ?, ?>>>(var items) ->

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.data;
 import static io.minidote.doors.redis.command.CommandGroup.HASH;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.Decimal;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.FieldAssignments;
@@ -11,8 +12,7 @@ import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.StringValue;
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -167,7 +167,7 @@ public final class Hashes {
     /// Something of each field, in the order of their names.
     private static <T> List<T> each(
             RecursiveResetMap hash, BiFunction<Bytes, StringValue, T> shown) {
-        FreeHeap.toCopy(2L * hash.strings(), hash.bytes());
+        Charges.report(Price.LIST, 2L * hash.strings(), hash.bytes());
         var all = new ArrayList<T>(hash.strings());
         hash.forEach(StringValue.TYPE, (name, string) -> all.add(shown.apply(name, string)));
         return all;
@@ -188,9 +188,7 @@ public final class Hashes {
                 request,
                 hash -> {
                     var values = new ArrayList<Answer>(request.size() - 2);
-                    var meter = new HeapMeter();
                     for (var i = 2; i < request.size(); i++) {
-                        meter.step();
                         values.add(get(hash, request.word(i)));
                     }
                     return new Answer.Many(values);
@@ -412,13 +410,10 @@ public final class Hashes {
             return RandomSelection.taken(
                     RandomSelection.of(request.chance(), all.size(), count), all::get);
         }
-        FreeHeap.toList(2 * wanted);
         var chosen = new ArrayList<List<Answer>>();
         var drawn = new HashSet<Integer>();
-        var meter = new HeapMeter();
         var chance = request.chance();
         while (chosen.size() < wanted) {
-            meter.step();
             var index = chance.nextInt(hash.objects());
             if (count < 0 || drawn.add(index)) {
                 hash.stringAt(index, (name, string) -> chosen.add(pair(name, string)));

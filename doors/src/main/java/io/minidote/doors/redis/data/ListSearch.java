@@ -2,7 +2,7 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Sequence;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -34,7 +34,7 @@ final class ListSearch {
                 break;
             }
             found.add(index);
-            FreeHeap.toGrow(found.size());
+            Charges.element();
             from = end == End.LEFT ? index + 1 : from;
             to = end == End.LEFT ? to : index;
         }

@@ -7,7 +7,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.Sequence.Effect;
 import io.minidote.crdt.Sequence.Operation;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -214,7 +214,7 @@ public final class Lists {
     }
 
     static List<Bytes> slice(Sequence list, long from, long to) {
-        FreeHeap.require(
+        Charges.bytes(
                 to - from < 2
                         ? 0
                         : Sequence.TYPE.extent().value().applyAsLong(list)
@@ -344,7 +344,7 @@ public final class Lists {
                 ranges.add(new Operation.Delete(before.index(), before.count() + 1));
             } else {
                 ranges.add(new Operation.Delete(index, 1));
-                FreeHeap.toGrow(ranges.size());
+                Charges.element();
             }
         }
         return ranges;

@@ -2,6 +2,7 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.budget.Price;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
@@ -17,7 +18,7 @@ import io.minidote.crdt.Prepared;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.pieces.Description;
 import io.minidote.crdt.pieces.Piece;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.execution.Draft;
 import java.util.Iterator;
 import java.util.List;
@@ -112,7 +113,7 @@ public final class Payload {
     public static Decoded<List<Item<?, ?, ?>>> read(Bytes payload) {
         var objects = payload.slice(Seal.BYTES + 1, payload.length());
         var in = new CausalReader(objects);
-        in.checkCounts(FreeHeap::toWrite);
+        in.checkCounts(count -> Charges.report(Price.WRITE, count, 0));
         return Decoded.of(in, Payload::readItems);
     }
 

@@ -1,8 +1,8 @@
 package io.minidote.doors.redis.data;
 
 import io.minidote.base.LongSet;
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapMeter;
+import io.minidote.budget.Price;
+import io.minidote.doors.heap.Charges;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -21,7 +21,7 @@ public final class RandomSelection {
     /// Up to `count` different indexes in ascending order. All subsets are equally likely (Floyd,
     /// in Bentley 1987).
     static int[] distinct(RandomGenerator chance, int size, long count) {
-        FreeHeap.toList(Math.min(size, count));
+        Charges.report(Price.LIST, Math.min(size, count), 0);
         var picked = new int[(int) Math.min(size, count)];
         var taken = new LongSet();
         for (int i = 0, last = size - picked.length; last < size; i++, last++) {
@@ -40,7 +40,7 @@ public final class RandomSelection {
 
     /// Independent random indexes, possibly with duplicates, in the order of their choice.
     private static int[] any(RandomGenerator chance, int size, long count) {
-        FreeHeap.toList(size == 0 ? 0 : count);
+        Charges.report(Price.LIST, size == 0 ? 0 : count, 0);
         var picked = new int[size == 0 ? 0 : (int) count];
         Arrays.setAll(picked, _ -> chance.nextInt(size));
         return picked;
@@ -50,10 +50,9 @@ public final class RandomSelection {
     public static <T> List<T> taken(int[] picked, IntFunction<T> at) {
         var taken = new ArrayList<T>(picked.length);
         var known = new HashMap<Integer, T>();
-        var meter = new HeapMeter();
         var greatest = -1;
         for (var index : picked) {
-            meter.step();
+            Charges.element();
             taken.add(index > greatest ? at.apply(index) : known.computeIfAbsent(index, at::apply));
             greatest = Math.max(greatest, index);
         }

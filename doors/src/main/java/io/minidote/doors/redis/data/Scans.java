@@ -11,7 +11,6 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.StringValue;
-import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -105,7 +104,6 @@ public final class Scans {
 
         private final Optional<Glob> match;
         private final boolean values;
-        private final HeapMeter meter = new HeapMeter();
         private final List<Answer> found = new ArrayList<>();
 
         Page(ScanOptions options) {
@@ -119,7 +117,6 @@ public final class Scans {
 
         void add(Bytes name, Answer... more) {
             if (matches(name)) {
-                meter.step();
                 found.add(new Answer.Bulk(name));
                 if (values) {
                     found.addAll(List.of(more));

@@ -2,9 +2,9 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.AddWinsSet;
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -46,10 +46,9 @@ public final class SetAlgebra {
     /// @param sets at least one
     private static List<Bytes> combined(Rule rule, List<AddWinsSet> sets) {
         var found = ByteTree.NARROW.edit();
-        var meter = new HeapMeter();
         Consumer<Bytes> add =
                 member -> {
-                    meter.step();
+                    Charges.element();
                     found.put(0, member, Bytes.EMPTY);
                 };
         if (rule == Rule.UNION) {
@@ -58,7 +57,7 @@ public final class SetAlgebra {
             select(rule, sets, Long.MAX_VALUE, add);
         }
         var sorted = found.build();
-        FreeHeap.toCopy(sorted.size(), sorted.bytes());
+        Charges.report(Price.LIST, sorted.size(), sorted.bytes());
         var members = new ArrayList<Bytes>(sorted.size());
         for (var at = sorted.at(0); at.hasEntry(); at.next()) {
             members.add(at.name());
@@ -111,7 +110,6 @@ public final class SetAlgebra {
     }
 
     private static Answer replace(Writing writing, Request request, List<Bytes> members) {
-        FreeHeap.toWrite(members.size());
         if (KeySpace.clear(writing, request.bucket(), request.word(1))
                 instanceof Answer.Failure failure) {
             return failure;

@@ -3,8 +3,9 @@ package io.minidote.doors.redis.data;
 import static io.minidote.doors.redis.command.CommandGroup.SET;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.AddWinsSet;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -227,7 +228,7 @@ public final class Sets {
     }
 
     private static Answer sorted(AddWinsSet set) {
-        FreeHeap.toCopy(set.size(), set.weight());
+        Charges.report(Price.LIST, set.size(), set.weight());
         var all = new ArrayList<Answer>(set.size());
         set.members().names().forEachByName(entry -> all.add(new Answer.Bulk(entry.name())));
         return new Answer.Distinct(all);
@@ -259,7 +260,7 @@ public final class Sets {
                     return RedisType.update(
                             writing,
                             key,
-                            new AddWinsSet.Operation.Remove(FreeHeap.toRemove(popped, set.size())),
+                            new AddWinsSet.Operation.Remove(popped),
                             () ->
                                     request.size() == 3
                                             ? new Answer.Distinct(Answer.bytes(popped))

@@ -2,6 +2,7 @@ package io.minidote.doors.redis.data;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -10,8 +11,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.crdt.Sequence;
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.CommandGroup;
@@ -204,7 +204,6 @@ public final class Sorting {
         }
         var values = ((Sorted.Elements) sorted).values();
         var bytes = values.stream().flatMap(Optional::stream).mapToLong(Bytes::length).sum();
-        FreeHeap.require(2 * bytes);
         var target = order.target().get();
         return CopyLimit.copy(writing, bytes, () -> replace(writing, request, target, values));
     }
@@ -257,10 +256,9 @@ public final class Sorting {
         if (order.asTheyAre()) {
             elements = order.descending() ? elements.reversed() : elements;
         } else {
-            var meter = new HeapMeter();
             var weighed = new ArrayList<Weighed>(elements.size());
             for (var element : elements) {
-                meter.step();
+                Charges.element();
                 var text =
                         order.by().isPresent()
                                 ? follow(context, request.bucket(), order.by().get(), element)
@@ -304,16 +302,14 @@ public final class Sorting {
 
     private static List<Optional<Bytes>> values(
             ReadContext context, Request request, Asked.Order order, List<Bytes> elements) {
+        Charges.report(Price.LIST, (long) elements.size() * Math.max(1, order.get().size()), 0);
         if (order.get().isEmpty()) {
-            FreeHeap.toList(elements.size());
             return elements.stream().map(Optional::of).toList();
         }
-        FreeHeap.toList((long) elements.size() * order.get().size());
-        var meter = new HeapMeter();
         var values = new ArrayList<Optional<Bytes>>();
         for (var element : elements) {
             for (var pattern : order.get()) {
-                meter.check();
+                Charges.current().measure();
                 values.add(follow(context, request.bucket(), pattern, element));
             }
         }
@@ -329,7 +325,7 @@ public final class Sorting {
             return Optional.of(List.of());
         }
         DataType<?, ?, ?> type = shown.get();
-        FreeHeap.require(Extent.ofValue(object(context, request, type)));
+        Charges.bytes(Extent.ofValue(object(context, request, type)));
         if (type == Sequence.TYPE) {
             return Optional.of(
                     context.read(new Key<>(request.bucket(), key, Sequence.TYPE)).value());

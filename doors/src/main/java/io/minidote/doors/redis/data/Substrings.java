@@ -3,10 +3,12 @@ package io.minidote.doors.redis.data;
 import static io.minidote.doors.redis.command.CommandGroup.STRING;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.PatchedBytes;
 import io.minidote.crdt.Edit;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.StringValue.Operation;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -132,8 +134,13 @@ public final class Substrings {
                     var bytes = string.bytes();
                     return new Answer.Bulk(
                             Range.ofBytes(start.getAsLong(), end.getAsLong(), bytes.length())
-                                    .map(range -> bytes.slice((int) range.from(), (int) range.to()))
+                                    .map(range -> copy(bytes, range))
                                     .orElse(Bytes.EMPTY));
                 });
+    }
+
+    private static Bytes copy(PatchedBytes bytes, Range range) {
+        Charges.bytes(range.to() - range.from());
+        return bytes.slice((int) range.from(), (int) range.to());
     }
 }

@@ -3,7 +3,7 @@ package io.minidote.doors.redis.export;
 import io.minidote.budget.Account;
 import io.minidote.budget.MemoryBudget;
 import io.minidote.clock.VectorClock;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.Changes;
 import io.minidote.doors.redis.types.RedisTypes;
@@ -50,7 +50,7 @@ final class Backlog implements AutoCloseable {
     /// @param giveUp receives the reason if the follower needs all data again
     Backlog(ReplicaAccess replica, long limit, Consumer<String> giveUp) {
         this.replica = replica;
-        var budget = FreeHeap.budget();
+        var budget = Charges.budget();
         memory = budget.open(MemoryBudget.Holder.FOLLOWERS, Math.min(limit, budget.size() / 16));
         this.giveUp = giveUp;
         stopListening = replica.notice(this::add);

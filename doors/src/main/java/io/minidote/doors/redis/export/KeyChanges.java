@@ -1,10 +1,10 @@
 package io.minidote.doors.redis.export;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.HeapFull;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.stream.StreamProducers;
-import io.minidote.doors.heap.HeapFull;
 import io.minidote.doors.redis.types.Output;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.state.Location;

@@ -2,7 +2,7 @@ package io.minidote.doors.redis.export;
 
 import io.minidote.base.Bytes;
 import io.minidote.budget.Claim;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -24,7 +24,7 @@ final class WrittenCommands {
         chunks.add(chunk);
         bytes += chunk.length;
         return bytes <= most
-                && (bytes / STEP == steps || FreeHeap.budget().fits(Claim.REQUEST, bytes));
+                && (bytes / STEP == steps || Charges.budget().fits(Claim.REQUEST, bytes));
     }
 
     /// The words of each command, which are read on demand.

@@ -10,7 +10,6 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister.Operation;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.backup.RestoreCommands;
 import io.minidote.doors.redis.command.Command;
@@ -305,7 +304,6 @@ public final class Ingest {
         var items = new ArrayList<Item>();
         var keys = new ArrayList<Bytes>();
         while (in.remaining() > 0) {
-            FreeHeap.toGrow(items.size());
             var item = ItemCodec.read(in);
             items.add(item);
             if (item instanceof Item.Data data) {

@@ -3,8 +3,9 @@ package io.minidote.doors.redis.ingest;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.Pieces;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Trait;
@@ -45,7 +46,7 @@ public final class ItemCodec {
         if (count == 0 || (tag != CALL && tag >= Kind.ALL.size())) {
             throw in.malformed(in.position(), "an item", "no words or an unknown tag");
         }
-        FreeHeap.toList(count);
+        Charges.report(Price.LIST, count, 0);
         var words = new Bytes[count];
         for (var i = 0; i < count; i++) {
             words[i] = in.readBytes();

@@ -4,7 +4,7 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.clock.VectorClock;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.export.KeyChanges;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.limit.Limit;
@@ -289,7 +289,7 @@ final class Feed implements AutoCloseable {
             }
             postponed = null;
             if (next.kind() != Cargo.Kind.PORTION) {
-                FreeHeap.require(next.bytes());
+                Charges.bytes(next.bytes());
             }
             if (next.kind() == Cargo.Kind.CLEAR || next.kind() == Cargo.Kind.ANSWER) {
                 loads.forEach(next::write);

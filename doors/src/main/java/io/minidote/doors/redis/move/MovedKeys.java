@@ -6,7 +6,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.pieces.Piece;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.backup.Portion;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.data.Lifetimes;
@@ -83,7 +83,7 @@ final class MovedKeys {
 
     private static Iterator<Cargo> cargo(Location at, long due, Portion portion) {
         var pieces = portion.pieces();
-        FreeHeap.require(2 * pieces.stream().mapToLong(Piece::copiedBytes).sum());
+        Charges.bytes(2 * pieces.stream().mapToLong(Piece::copiedBytes).sum());
         var first =
                 pieces.stream().map(each -> each.isConcurrent() ? each.singles().getFirst() : each);
         var data = new Portion(portion.continues(), first.toList()).writeParts();
@@ -97,7 +97,7 @@ final class MovedKeys {
     }
 
     private static List<Bytes> singles(Piece piece) {
-        FreeHeap.require(piece.bytes());
+        Charges.bytes(piece.bytes());
         return piece.singles().stream()
                 .map(one -> new Portion(true, List.of(one)).write())
                 .toList();

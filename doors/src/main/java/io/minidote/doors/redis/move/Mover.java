@@ -4,9 +4,9 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.MalformedBytes;
+import io.minidote.budget.HeapFull;
 import io.minidote.clock.ReplicaId;
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.backup.RestoreCommands;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Errors;
@@ -110,7 +110,7 @@ final class Mover {
     private static List<Cargo> cargo(Request request, int from) {
         var data = RestoreCommands.joined(request.from(from));
         request.release(from);
-        FreeHeap.require(data.length());
+        Charges.bytes(data.length());
         return Cargo.readAll(data);
     }
 
@@ -231,7 +231,7 @@ final class Mover {
                 var bytes = new LongAdder();
                 view.forEachKey(
                         bucket, key -> bytes.add(MovedKeys.size(view, new Location(bucket, key))));
-                FreeHeap.require(2 * bytes.sum());
+                Charges.bytes(2 * bytes.sum());
                 view.forEachKey(
                         bucket,
                         key -> {

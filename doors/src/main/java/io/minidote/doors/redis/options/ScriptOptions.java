@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.options;
 
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.budget.Price;
+import io.minidote.doors.heap.Charges;
 import io.minidote.lua.LuaRun;
 import java.time.Duration;
 
@@ -14,7 +15,12 @@ public record ScriptOptions(Duration timeout, long memoryBytes) {
     public static final ScriptOptions USUAL =
             new ScriptOptions(Duration.ofSeconds(5), LuaRun.Limits.USUAL.bytes());
 
+    /// The limits for the request that runs on this thread.
     public LuaRun.Limits limits() {
-        return new LuaRun.Limits(memoryBytes, LuaRun.Limits.USUAL.coroutines(), FreeHeap::require);
+        var memory = Charges.current();
+        return new LuaRun.Limits(
+                memoryBytes,
+                LuaRun.Limits.USUAL.coroutines(),
+                bytes -> memory.charge(Price.COPY, 0, bytes));
     }
 }

@@ -1,10 +1,9 @@
 package io.minidote.doors.redis.protocol;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Weighed;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.replica.Change;
 import io.minidote.replica.Writing;
 import java.math.BigDecimal;
@@ -55,7 +54,11 @@ public sealed interface Answer {
     /// A number that may have a fraction, or no end: a double in RESP3, its digits in RESP2.
     record Real(double value) implements Answer {}
 
-    record Bulk(Bytes bytes) implements Answer {}
+    record Bulk(Bytes bytes) implements Answer {
+        public Bulk {
+            Charges.element();
+        }
+    }
 
     /// A bulk string whose parts are joined only in the output.
     record Parts(List<Bytes> parts) implements Answer {
@@ -98,6 +101,7 @@ public sealed interface Answer {
 
     record Many(List<Answer> answers) implements Answer {
         public Many {
+            Charges.element();
             answers = List.copyOf(answers);
         }
     }
@@ -199,7 +203,6 @@ public sealed interface Answer {
     }
 
     static List<Answer> bytes(Collection<Bytes> all) {
-        FreeHeap.require(all.size() * Weighed.object(8));
         var answers = new Answer[all.size()];
         var next = 0;
         for (var each : all) {

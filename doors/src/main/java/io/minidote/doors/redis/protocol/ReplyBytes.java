@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.protocol;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.util.List;
@@ -55,7 +55,7 @@ final class ReplyBytes {
         if (out.writableBytes() < needed) {
             var more = Math.min(out.capacity(), limit + SHORT - out.readableBytes());
             if (!out.isDirect()) { // its bytes will be copied once more
-                FreeHeap.require(2 * (out.capacity() + Math.max(needed, more)));
+                Charges.bytes(2 * (out.capacity() + Math.max(needed, more)));
             }
             out.ensureWritable((int) Math.max(needed, more));
         }

@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.Extent;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.StringValue;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.math.BigInteger;
@@ -135,7 +135,7 @@ public final class RespWriter {
             case Answer.Tuples(var tuples) -> writeTuples(tuples, protocol);
             case Answer.Value(var state) -> {
                 if (!(state instanceof StringValue)) {
-                    FreeHeap.require(Extent.ofValue(state));
+                    Charges.bytes(Extent.ofValue(state));
                 }
                 var value = state.value();
                 if (value instanceof Bytes && !state.exists()) {

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.pubsub;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
@@ -279,7 +280,7 @@ public final class Invalidations {
 
     private void dropSurplus() {
         for (var left = readers.size(); left > 0 && isOverfull(); left--) {
-            nextToDrop().ifPresent(any -> changed(any, NOBODY));
+            nextToDrop().ifPresent(any -> Charges.without(() -> changed(any, NOBODY)));
         }
     }
 

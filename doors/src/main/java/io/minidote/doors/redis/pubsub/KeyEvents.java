@@ -3,7 +3,7 @@ package io.minidote.doors.redis.pubsub;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Expiry;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.KeyEvent;
@@ -48,7 +48,7 @@ public final class KeyEvents {
     private final Subscriptions subscriptions;
 
     /// The commands whose changes are not reported yet, by the dot of their first change.
-    private final Authors<Said> said = new Authors<>(FreeHeap.budget().size() / 16);
+    private final Authors<Said> said = new Authors<>(Charges.budget().size() / 16);
 
     private volatile String wanted = "";
 

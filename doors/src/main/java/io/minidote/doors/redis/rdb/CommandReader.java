@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Request;
 import java.io.EOFException;
 import java.io.IOException;
@@ -59,7 +59,7 @@ public final class CommandReader {
             longest = Math.max(longest, length);
             room = length > longestWord ? -1 : room - length - Integer.BYTES;
             if (room >= 0) {
-                FreeHeap.toGrow(words.size());
+                Charges.listed(words.size());
                 words.add(Bytes.owning(in.bytes((int) length)));
             } else {
                 in.skip(length);

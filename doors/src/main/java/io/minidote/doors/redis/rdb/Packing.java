@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -49,7 +49,7 @@ enum Packing {
         require(size == 2 || size == 4 || size == 8);
         var integers = new ArrayList<Bytes>();
         for (var count = all.getInt(); count > 0; count--) {
-            FreeHeap.toGrow(integers.size());
+            Charges.listed(integers.size());
             integers.add(integer(all, size));
         }
         return integers;
@@ -59,7 +59,7 @@ enum Packing {
         var count = octet(all);
         var words = new ArrayList<Bytes>();
         while (all.get(all.position()) != END) {
-            FreeHeap.toGrow(words.size());
+            Charges.listed(words.size());
             words.add(text(all, lengthInZipmap(all)));
             var length = lengthInZipmap(all);
             var unused = octet(all);
@@ -85,7 +85,7 @@ enum Packing {
         var count = Short.toUnsignedInt(all.getShort());
         var entries = new ArrayList<Bytes>();
         while (all.get(all.position()) != END) {
-            FreeHeap.toGrow(entries.size());
+            Charges.listed(entries.size());
             entries.add(this == ZIPLIST ? ofZiplist(all) : ofListpack(all));
         }
         all.get();

@@ -2,7 +2,7 @@ package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.Charges;
 import io.minidote.json.JsonNumbers;
 import io.minidote.json.JsonStrings;
 import io.minidote.json.JsonText;
@@ -51,7 +51,7 @@ public final class RdbDocument {
 
     private final ByteBuffer in;
     private final ByteWriter out = new ByteWriter();
-    private final HeapMeter meter = new HeapMeter();
+    private final Charges memory = Charges.current();
 
     private RdbDocument(Bytes cbor) {
         in = cbor.asBuffer();
@@ -105,7 +105,7 @@ public final class RdbDocument {
     }
 
     private void value(int depth) throws Unfit {
-        meter.step();
+        memory.step();
         var head = in.get() & 0xFF;
         var argument = argument(head);
         switch (head >> 5) {
@@ -180,7 +180,7 @@ public final class RdbDocument {
         var numbers = bytes(argument(head)).asBuffer().order(ByteOrder.LITTLE_ENDIAN);
         out.writeByte('[');
         while (numbers.hasRemaining()) {
-            meter.step();
+            memory.step();
             if (numbers.position() > 0) {
                 out.writeByte(',');
             }

@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -173,7 +173,7 @@ public final class RdbInput {
             peek();
             if (at == bytes.length) {
                 var grown = (int) Math.min(length, 4L * at);
-                FreeHeap.require(grown);
+                Charges.bytes(grown);
                 bytes = Arrays.copyOf(bytes, grown);
             }
             var count = Math.min(end - next, bytes.length - at);
@@ -238,7 +238,7 @@ public final class RdbInput {
             return null;
         }
         var from = bytes((int) length);
-        FreeHeap.require(2 * whole);
+        Charges.bytes(2 * whole);
         var to = new byte[(int) whole];
         try {
             require(decompress(from, to) == whole, "a compressed string is too short");

@@ -4,10 +4,11 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.ByteTree;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
 import io.minidote.crdt.stream.StreamProducers.Figure;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.rdb.RdbValue.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -130,8 +131,9 @@ final class RdbStream {
                                 : last.compareTo(firstId) < 0 ? 0 : last.equals(firstId) ? 1 : -1;
         value.add(Kind.GROUP, group, word(last), Bytes.of(read));
 
+        var memory = Charges.current();
         for (var left = in.count(); left > 0; left--) {
-            FreeHeap.toGrowTree(deliveries.size());
+            memory.charge(Price.LIST, 1, 0);
             var id = rawId();
             var delivery = new ByteWriter();
             delivery.writeVarint(in.fixed(8));

@@ -2,8 +2,7 @@ package io.minidote.doors.redis.rdb;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.pieces.Piece;
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.Charges;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -74,9 +73,8 @@ public final class RedisPayload {
         try {
             var in = input(payload);
             var libraries = new ArrayList<Bytes>();
-            var meter = new HeapMeter();
             while (in.position() != payload.length() - FOOTER) {
-                meter.step();
+                Charges.element();
                 in.require(in.octet() == RdbFile.LIBRARY, "this is no library");
                 libraries.add(in.string(RdbInput.LONGEST));
             }
@@ -114,7 +112,6 @@ public final class RedisPayload {
     /// All pieces of the value; empty if the payload is invalid or has an unknown type.
     public static Optional<List<Piece>> readValue(Bytes payload) {
         var pieces = new ArrayList<Piece>();
-        var meter = new HeapMeter();
         try {
             var isKnown =
                     read(
@@ -122,7 +119,7 @@ public final class RedisPayload {
                             payload.length(),
                             SIZES,
                             piece -> {
-                                meter.check();
+                                Charges.current().measure();
                                 pieces.add(piece);
                             });
             return isKnown && isPossible(pieces) ? Optional.of(pieces) : Optional.empty();
@@ -143,7 +140,7 @@ public final class RedisPayload {
                         default -> 0;
                     };
             for (var i = 0; width > 0 && i < piece.words().size(); i += width) {
-                FreeHeap.toGrow(members.size());
+                Charges.listed(members.size());
                 if (!members.add(piece.words().get(i))) {
                     return false;
                 }

@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.budget.Account;
 import io.minidote.budget.Claim;
 import io.minidote.budget.MemoryBudget;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.ScriptHash;
 import io.minidote.lua.Chunk;
 import io.minidote.lua.LuaString;
@@ -65,8 +65,8 @@ public final class ScriptCache {
     }
 
     private static Script parse(Bytes text, ScriptFlags flags, String name) {
-        FreeHeap.require(5L * text.length()); // a long literal is copied several times
-        var chunk = Chunk.parse(LuaString.owning(text.toArray()), name, FreeHeap::require);
+        Charges.bytes(5L * text.length()); // a long literal is copied several times
+        var chunk = Chunk.parse(LuaString.owning(text.toArray()), name, Charges::bytes);
         var hash = hash(text);
         return new Script(text, hash, hash.text(), chunk, flags);
     }

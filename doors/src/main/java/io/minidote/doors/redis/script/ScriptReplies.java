@@ -2,8 +2,7 @@ package io.minidote.doors.redis.script;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.StringValue;
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RawText;
 import io.minidote.doors.redis.protocol.RespWriter;
@@ -42,13 +41,13 @@ final class ScriptReplies {
     private ScriptReplies() {}
 
     static Bytes bytes(LuaString string) {
-        FreeHeap.require(string.length());
-        // A copy lets the heap meter see each use of a long string.
+        Charges.bytes(string.length());
+        // A copy lets the charges include each use of a long string.
         return Bytes.owning(string.toArray());
     }
 
     static LuaString string(Bytes bytes) {
-        FreeHeap.require(bytes.length());
+        Charges.bytes(bytes.length());
         return LuaString.owning(bytes.toArray());
     }
 
@@ -119,6 +118,7 @@ final class ScriptReplies {
     }
 
     private static Object read(ByteBuf in, int protocol) {
+        Charges.element();
         var kind = in.readByte();
         return switch (kind) {
             case '+' -> status(LuaString.of(line(in)));
@@ -146,7 +146,6 @@ final class ScriptReplies {
             }
             case '%' -> {
                 var pairs = number(in);
-                FreeHeap.toList(2 * pairs);
                 var map = new LuaTable();
                 for (; pairs > 0; pairs--) {
                     var key = read(in, protocol);
@@ -156,7 +155,6 @@ final class ScriptReplies {
             }
             case '~' -> {
                 var elements = number(in);
-                FreeHeap.toList(elements);
                 var set = new LuaTable();
                 for (; elements > 0; elements--) {
                     set.set(read(in, protocol), Boolean.TRUE);
@@ -168,11 +166,9 @@ final class ScriptReplies {
                 if (count < 0) {
                     yield nothing(protocol);
                 }
-                FreeHeap.toList(count);
                 var array = new LuaTable(count, 0);
                 for (var at = 1; at <= count; at++) {
                     array.set(at, read(in, protocol));
-                    FreeHeap.toGrow(at);
                 }
                 yield array;
             }
@@ -194,7 +190,6 @@ final class ScriptReplies {
 
         private static final int OF_A_VALUE = 32;
 
-        private final HeapMeter meter = new HeapMeter();
         private long bytes;
 
         private Room(long bytes) {
@@ -202,7 +197,7 @@ final class ScriptReplies {
         }
 
         void take(long length) {
-            meter.step();
+            Charges.element();
             bytes -= OF_A_VALUE + length;
             if (bytes < 0) {
                 throw new ScriptStopped("not enough memory");

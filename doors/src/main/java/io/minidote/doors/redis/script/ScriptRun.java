@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.script;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.access.RequestSlots;
 import io.minidote.doors.redis.command.Attempt;
@@ -40,7 +40,8 @@ final class ScriptRun {
     /// The protocol whose types the script works with.
     private int protocol = RespWriter.RESP2;
 
-    private final HeapMeter meter = new HeapMeter();
+    /// A coroutine runs on a thread of its own, but for the same request.
+    private final Charges memory = Charges.current();
 
     private int calls;
 
@@ -73,10 +74,12 @@ final class ScriptRun {
 
     /// Runs the command that a script calls.
     Object call(Arguments arguments) {
-        var words = words(arguments);
-        var command = request.door().commands().asked(words);
-        var answer = command.isPresent() ? answer(command.get(), words) : UNKNOWN;
-        return ScriptReplies.toScript(answer, protocol, writer);
+        try (var _ = memory.enter()) {
+            var words = words(arguments);
+            var command = request.door().commands().asked(words);
+            var answer = command.isPresent() ? answer(command.get(), words) : UNKNOWN;
+            return ScriptReplies.toScript(answer, protocol, writer);
+        }
     }
 
     private Bytes[] words(Arguments arguments) {
@@ -85,10 +88,9 @@ final class ScriptRun {
                     ScriptReplies.error(
                             "ERR Please specify at least one argument for this redis lib call"));
         }
-        meter.check();
+        memory.measure();
         var words = new Bytes[arguments.count()];
         for (var at = 0; at < words.length; at++) {
-            meter.step();
             var value = arguments.get(at + 1);
             if (value instanceof LuaString string) {
                 words[at] = ScriptReplies.bytes(string);
@@ -133,7 +135,7 @@ final class ScriptRun {
         var reading = command.reading();
         if (reading.isPresent()) {
             ScriptContext.of(request).invalidations().reads(command, asked);
-            return reading.get().answer(context.metered(asked), asked);
+            return reading.get().answer(context, asked);
         }
         var changing = command.changing();
         if (changing.isPresent()) {

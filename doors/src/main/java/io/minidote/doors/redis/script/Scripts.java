@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.script;
 
 import io.minidote.base.Bytes;
-import io.minidote.doors.heap.HeapFull;
+import io.minidote.budget.HeapFull;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.CommandGroup;

@@ -1,8 +1,9 @@
 package io.minidote.doors.redis.strong;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.HeapFull;
 import io.minidote.clock.CausalReader;
-import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.access.UserRights;
 import io.minidote.doors.redis.command.Attempt;
 import io.minidote.doors.redis.command.Errors;
@@ -45,7 +46,7 @@ public final class Evaluation implements Function<Bytes, Intent> {
         var intent =
                 sender.id().isPresent() ? once(forwarded, sender) : encoding(forwarded, sender);
         return intent.instead(writing -> {
-            try {
+            try (var _ = Charges.open()) {
                 return intent.on(writing);
             } catch (HeapFull full) {
                 return new Intent.Outcome.Refused(HeapFull.WHY);
@@ -125,7 +126,7 @@ public final class Evaluation implements Function<Bytes, Intent> {
             return refused.get();
         }
         return reading.isPresent()
-                ? reading.get().answer(attempt.metered(request), request)
+                ? reading.get().answer(attempt, request)
                 : attempt.answer(changing.orElseThrow(), request);
     }
 }

@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StreamId;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -107,7 +107,7 @@ public final class Changes {
     /// The number of elements that a difference may list. With more the key is replaced.
     ///
     /// @param bytes the memory for each
-    static long mostElements(int bytes) {
-        return FreeHeap.budget().size() / 16 / bytes;
+    static long mostElements(long bytes) {
+        return Charges.budget().size() / 16 / bytes;
     }
 }

@@ -2,8 +2,8 @@ package io.minidote.doors.redis.types;
 
 import io.minidote.base.Bytes;
 import io.minidote.budget.Claim;
-import io.minidote.budget.MemoryBudget;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.budget.Price;
+import io.minidote.doors.heap.Charges;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonValue;
 import io.minidote.json.TextValue;
@@ -55,12 +55,10 @@ final class JsonDifference {
     private static boolean hasRoom(JsonValue old, JsonValue value) {
         var length = old.length() + value.length();
         return length < UNCHECKED
-                || FreeHeap.budget()
+                || Charges.budget()
                         .fits(
                                 Claim.REQUEST,
-                                2 * length
-                                        + (long) MemoryBudget.ELEMENT
-                                                * (old.size() + value.size()));
+                                Price.LIST.of((long) old.size() + value.size(), 2 * length));
     }
 
     private void compare(JsonPlace place, JsonValue old, JsonValue value) {

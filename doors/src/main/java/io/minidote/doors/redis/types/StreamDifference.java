@@ -1,12 +1,12 @@
 package io.minidote.doors.redis.types;
 
 import io.minidote.base.Bytes;
-import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.Price;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.StreamGroup;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.stream.StreamProducers;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.types.Changes.GroupConsumer;
 import io.minidote.doors.redis.types.Changes.PendingEntry;
 import java.util.ArrayDeque;
@@ -150,7 +150,7 @@ public final class StreamDifference {
 
     private boolean isTrimmedMuch(Changes changes) {
         var count = new long[1];
-        var most = Changes.mostElements(MemoryBudget.ELEMENT);
+        var most = Changes.mostElements(Price.LIST.of(1, 0));
         if (old.size() > most) {
             RdbStreamWriter.forEach(old, StreamId.ZERO, changes.trimmed(), _ -> count[0]++);
         }
@@ -195,7 +195,7 @@ public final class StreamDifference {
                             added.add(id);
                         }
                         deleted.add(id);
-                        FreeHeap.toGrow(deleted.size());
+                        Charges.listed(deleted.size());
                     }
                 });
         return added.stream().findFirst();

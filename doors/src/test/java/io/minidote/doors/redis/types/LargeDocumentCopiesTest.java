@@ -15,7 +15,7 @@ import io.minidote.crdt.Prepared;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.ingest.ValueDigest;
 import io.minidote.json.Arithmetic;
 import io.minidote.json.JsonPlace;
@@ -113,8 +113,8 @@ class LargeDocumentCopiesTest {
 
     @Test
     void documentIsReplacedIfItsComparisonHasNoRoom() {
-        var usual = FreeHeap.budget();
-        FreeHeap.use(new MemoryBudget(text.length(), () -> 0, () -> {}));
+        var usual = Charges.budget();
+        Charges.use(new MemoryBudget(text.length(), () -> 0, () -> {}));
         try {
             assertThat(
                             streamed(out ->
@@ -124,7 +124,7 @@ class LargeDocumentCopiesTest {
                                             new KeyCommands(out, Omissions.IGNORED, false))))
                     .contains("JSON.SET", "TEXT");
         } finally {
-            FreeHeap.use(usual);
+            Charges.use(usual);
         }
     }
 

@@ -6,10 +6,11 @@ import static io.minidote.doors.redis.data.json.JsonRequests.expected;
 import static io.minidote.doors.redis.data.json.JsonRequests.noPathOr;
 import static io.minidote.doors.redis.types.JsonKeys.KIND;
 
+import io.minidote.budget.Price;
 import io.minidote.crdt.json.path.Budget;
 import io.minidote.crdt.json.path.DocumentEditor;
 import io.minidote.crdt.json.path.JsonValues;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -169,7 +170,7 @@ final class DocumentQueries {
             return query.missing().match();
         }
         var used = path.isLegacy() ? matches.subList(0, 1) : matches;
-        FreeHeap.toCopy(used.size(), query.heap() * JsonValues.length(used));
+        Charges.report(Price.LIST, used.size(), query.heap() * JsonValues.length(used));
         var results = new ArrayList<Answer>(used.size());
         for (var match : used) {
             results.add(
@@ -212,7 +213,6 @@ final class DocumentQueries {
     }
 
     private static Answer names(JsonValue object) {
-        FreeHeap.toList(object.size());
         var names = new ArrayList<Answer>();
         for (var members = object.children(); members.next(); ) {
             names.add(new Answer.Bulk(members.name()));

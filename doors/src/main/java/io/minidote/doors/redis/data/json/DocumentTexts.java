@@ -11,7 +11,7 @@ import io.minidote.crdt.json.path.DocumentError;
 import io.minidote.crdt.json.path.JsonPath;
 import io.minidote.crdt.json.path.JsonValues;
 import io.minidote.crdt.json.path.Match;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -117,14 +117,11 @@ final class DocumentTexts {
         var path = JsonPath.parse(request.word(request.size() - 1));
         var budget = JsonRequests.budget();
         var replies = new ArrayList<Answer>();
-        var length = 0L;
         for (var i = 1; i < request.size() - 1; i++) {
             var text =
                     KIND.find(context, request.bucket(), request.word(i))
                             .map(document -> text(document, path, budget));
             replies.add(text.<Answer>map(Answer.Bulk::new).orElse(Answer.NIL));
-            length += text.map(Bytes::length).orElse(0);
-            FreeHeap.toContinue(length);
         }
         return new Answer.Many(replies);
     }
@@ -144,7 +141,7 @@ final class DocumentTexts {
         if (matches.isEmpty()) {
             return null;
         }
-        FreeHeap.require(2 * matches.getFirst().value().length());
+        Charges.bytes(2 * matches.getFirst().value().length());
         return matches.getFirst().value().text();
     }
 
@@ -184,7 +181,7 @@ final class DocumentTexts {
         if (length > LONGEST) {
             throw tooLong(LONGEST);
         }
-        FreeHeap.require(2 * length);
+        Charges.bytes(2 * length);
         return new ByteWriter((int) length);
     }
 
@@ -195,7 +192,7 @@ final class DocumentTexts {
             return text;
         }
         var limit = (int) Math.min(LONGEST, (4L << 20) + 8L * text.length());
-        FreeHeap.require(4L * text.length());
+        Charges.bytes(4L * text.length());
         try {
             return printer.print(text, limit);
         } catch (ByteWriter.TooLong _) {

@@ -7,6 +7,7 @@ import static io.minidote.doors.redis.types.JsonKeys.KIND;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.json.path.DocumentEditor;
 import io.minidote.crdt.json.path.DocumentEditor.When;
@@ -15,7 +16,7 @@ import io.minidote.crdt.json.path.JsonPath;
 import io.minidote.crdt.json.path.JsonValues;
 import io.minidote.crdt.json.path.OpenDocument;
 import io.minidote.crdt.json.path.Trial;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -211,7 +212,7 @@ final class DocumentUpdates {
             return Errors.wrongArity("json.mset");
         }
         var paths = new ArrayList<JsonPath>();
-        FreeHeap.toStoreJson(request.from(3));
+        charge(request.from(3));
         var values = new ArrayList<JsonText>();
         var budget = JsonRequests.budget();
         for (var i = 1; i < request.size(); i += 3) {
@@ -325,7 +326,7 @@ final class DocumentUpdates {
     }
 
     private static List<JsonText> values(Request request, int from) {
-        FreeHeap.toStoreJson(request.from(from));
+        charge(request.from(from));
         return request.from(from).stream().map(JsonValues::parse).toList();
     }
 
@@ -373,7 +374,11 @@ final class DocumentUpdates {
     }
 
     private static JsonText toStore(Bytes text) {
-        FreeHeap.toStoreJson(List.of(text));
+        charge(List.of(text));
         return JsonValues.parse(text);
+    }
+
+    private static void charge(List<Bytes> texts) {
+        Charges.report(Price.DOCUMENT, 0, texts.stream().mapToLong(Price::inRegions).sum());
     }
 }

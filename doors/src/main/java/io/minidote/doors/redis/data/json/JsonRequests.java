@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.json.path.Budget;
 import io.minidote.crdt.json.path.DocumentError;
 import io.minidote.crdt.json.path.JsonPath;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Fact;
@@ -14,7 +14,6 @@ import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.data.ReadWork;
 import io.minidote.doors.redis.protocol.Answer;
 import java.math.BigInteger;
-import java.util.concurrent.atomic.AtomicLong;
 
 /// The arguments, errors and facts that the commands on documents share.
 final class JsonRequests {
@@ -76,9 +75,8 @@ final class JsonRequests {
 
     /// Many matches need room for the growth of their list, and then for the reply.
     static Budget budget() {
-        var taken = new AtomicLong();
-        return new Budget(
-                bytes -> FreeHeap.toContinue(Math.max(bytes, taken.addAndGet(bytes) / 2)));
+        var memory = Charges.current();
+        return new Budget(_ -> memory.measure());
     }
 
     /// The path in a word; the legacy root if the request is shorter.

@@ -9,7 +9,6 @@ import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamId;
 import io.minidote.crdt.StreamOperation;
-import io.minidote.doors.heap.HeapMeter;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -121,13 +120,7 @@ public final class Streams {
     }
 
     static Answer entries(List<StreamEntry> entries) {
-        var meter = new HeapMeter();
-        var answers = new ArrayList<Answer>(entries.size());
-        for (var entry : entries) {
-            meter.step();
-            answers.add(entry(entry));
-        }
-        return new Answer.Many(answers);
+        return new Answer.Many(entries.stream().map(Streams::entry).toList());
     }
 
     /// Converts a count; 0 means no limit.

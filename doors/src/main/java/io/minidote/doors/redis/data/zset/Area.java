@@ -2,7 +2,7 @@ package io.minidote.doors.redis.data.zset;
 
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.data.zset.GeoScores.Place;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,7 +155,7 @@ record Area(Place center, double width, double height, boolean isCircle, List<Pl
             var distance = frame.touches(place, place) ? distance(place) : OptionalDouble.empty();
             if (distance.isPresent() && found.size() < most) {
                 found.add(new Found(member, place, distance.getAsDouble()));
-                FreeHeap.toGrow(found.size());
+                Charges.element();
             }
         }
     }

@@ -4,8 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapMeter;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -50,14 +49,13 @@ final class SortedSetAlgebra {
 
         /// Shows members until there are no more, or until `isDone`.
         default void forEach(BooleanSupplier isDone, Consumer<Scored> action) {
-            var meter = new HeapMeter();
             var position = 0L;
             do {
                 position =
                         walk(
                                 position,
                                 scored -> {
-                                    meter.step();
+                                    Charges.element();
                                     action.accept(scored);
                                 });
             } while (position != 0 && !isDone.getAsBoolean());
@@ -316,7 +314,6 @@ final class SortedSetAlgebra {
 
     /// Turns -0 into 0.
     private static List<Scored> listed(Map<Bytes, Double> scores) {
-        FreeHeap.toList(scores.size());
         var all = new ArrayList<Scored>(scores.size());
         scores.forEach((member, score) -> all.add(new Scored(score + 0.0, member)));
         return all;
@@ -362,7 +359,6 @@ final class SortedSetAlgebra {
                                 score = aggregate.of(score, other.times(more.getAsDouble()));
                             }
                             scores.put(scored.member(), score);
-                            FreeHeap.toGrow(scores.size());
                         });
         return scores;
     }
@@ -370,7 +366,6 @@ final class SortedSetAlgebra {
     private static Map<Bytes, Double> union(List<Weighted> sets, Aggregate aggregate) {
         var scores = new HashMap<Bytes, Double>();
         for (var weighted : sets) {
-            FreeHeap.toList((long) scores.size() + weighted.set().size());
             weighted.set()
                     .forEach(
                             () -> false,
@@ -397,7 +392,6 @@ final class SortedSetAlgebra {
                                 }
                             }
                             scores.put(scored.member(), scored.score());
-                            FreeHeap.toGrow(scores.size());
                         });
         return scores;
     }

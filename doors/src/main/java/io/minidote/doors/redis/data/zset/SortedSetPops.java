@@ -3,7 +3,6 @@ package io.minidote.doors.redis.data.zset;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -28,7 +27,6 @@ final class SortedSetPops {
         private List<Scored> of(ScoredSet set, long count) {
             var size = set.size();
             var most = (int) Math.min(count, size);
-            FreeHeap.toWrite(most);
             return this == MIN
                     ? SortedSets.slice(set, 0, most)
                     : SortedSets.slice(set, size - most, size).reversed();

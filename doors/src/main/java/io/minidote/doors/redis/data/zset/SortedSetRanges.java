@@ -3,7 +3,6 @@ package io.minidote.doors.redis.data.zset;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Scored;
-import io.minidote.doors.heap.FreeHeap;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -177,13 +176,11 @@ final class SortedSetRanges {
     /// Names the members with these ranks, or the others if those are far fewer.
     private static ScoredSet.Operation removal(ScoredSet set, int from, int to) {
         if (to - from <= set.size() / 2 + FEW) {
-            return new ScoredSet.Operation.Remove(
-                    FreeHeap.toRemove(names(set, from, to), set.size()));
+            return new ScoredSet.Operation.Remove(names(set, from, to));
         }
         var kept = names(set, 0, from);
         kept.addAll(names(set, to, set.size()));
-        // Only the kept members are copied.
-        return new ScoredSet.Operation.Retain(FreeHeap.toRemove(kept, 2 * kept.size()));
+        return new ScoredSet.Operation.Retain(kept);
     }
 
     private static List<Bytes> names(ScoredSet set, int from, int to) {

@@ -3,13 +3,14 @@ package io.minidote.doors.redis.data.zset;
 import static io.minidote.doors.redis.command.CommandGroup.SORTED_SET;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Effect;
 import io.minidote.crdt.ScoredSet.Operation;
 import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Scored;
-import io.minidote.doors.heap.FreeHeap;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -351,9 +352,6 @@ public final class SortedSets {
             Function<List<Scored>, Answer> answer) {
         var names = new ArrayList<Bytes>(members.size());
         members.forEach(each -> names.add(each.member()));
-        if (names.size() > 1) {
-            var _ = FreeHeap.toRemove(names, writing.read(key).size());
-        }
         return members.isEmpty()
                 ? answer.apply(members)
                 : RedisType.update(
@@ -377,7 +375,7 @@ public final class SortedSets {
             return Answer.ZERO;
         }
         var scores = new TreeMap<Bytes, Score>();
-        FreeHeap.toWrite(2L * members.size());
+        Charges.report(Price.LIST, members.size(), 0);
         members.forEach(each -> scores.put(each.member(), new Score(each.score())));
         return RedisType.update(
                 writing,
@@ -407,7 +405,7 @@ public final class SortedSets {
 
     /// The members with ranks from `from` up to `to`, if the heap has room for their copies.
     static List<Scored> slice(ScoredSet set, int from, int to) {
-        FreeHeap.toCopy(to - from, set.ranking().memberBytes() * (to - from));
+        Charges.report(Price.LIST, to - from, set.ranking().memberBytes() * (to - from));
         return set.ranking().slice(from, to);
     }
 }

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.base.Bytes;
 import io.minidote.budget.Claim;
+import io.minidote.budget.HeapFull;
 import io.minidote.budget.MemoryBudget;
 import io.minidote.crdt.json.path.JsonPath;
-import io.minidote.doors.heap.FreeHeap;
-import io.minidote.doors.heap.HeapFull;
+import io.minidote.doors.heap.Charges;
 import io.minidote.json.JsonText;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -26,14 +26,14 @@ class JsonRequestsTest {
         var used = new AtomicLong();
         var memory = new MemoryBudget(256L << 20, used::get, () -> {});
         used.set(memory.free(Claim.REQUEST) - (8 << 20));
-        var usual = FreeHeap.budget();
-        FreeHeap.use(memory);
+        var usual = Charges.budget();
+        Charges.use(memory);
         try {
             assertThat(few.select(root, JsonRequests.budget())).hasSize(20_000);
             assertThatThrownBy(() -> many.select(root, JsonRequests.budget()))
                     .isInstanceOf(HeapFull.class);
         } finally {
-            FreeHeap.use(usual);
+            Charges.use(usual);
         }
     }
 }
