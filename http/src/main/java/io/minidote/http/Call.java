@@ -2,6 +2,7 @@ package io.minidote.http;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.budget.Price;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SessionToken;
 import io.minidote.doors.users.LoggedInUser;
@@ -131,7 +132,7 @@ record Call(
 
     JsonNode json() {
         var weight = JsonWeight.of(body);
-        RequestMemory.takeForRequest(weight.kept() + weight.buffers());
+        RequestMemory.takeForRequest(Price.COPY, 0, weight.kept() + weight.buffers());
         var json = Json.read(body);
         RequestMemory.keepOnly(weight.kept());
         return json;

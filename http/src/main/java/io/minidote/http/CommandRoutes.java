@@ -1,9 +1,8 @@
 package io.minidote.http;
 
-import static io.minidote.budget.MemoryBudget.ELEMENT;
-
 import io.minidote.base.Bytes;
 import io.minidote.base.Excerpt;
+import io.minidote.budget.Price;
 import io.minidote.doors.redis.InnerClient;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.QuotedWords;
@@ -178,7 +177,8 @@ final class CommandRoutes {
         if (words.isEmpty()) {
             throw new Problem(ProblemType.MALFORMED, "a command has no words");
         }
-        RequestMemory.takeForRequest(words.stream().mapToLong(word -> 2 * word.weight()).sum());
+        RequestMemory.takeForRequest(
+                Price.COPY, 0, words.stream().mapToLong(word -> 2 * word.weight()).sum());
         return words;
     }
 
@@ -187,7 +187,7 @@ final class CommandRoutes {
         for (var i = 0; i < line.length(); i++) {
             spaces += line.at(i) >= 0 && line.at(i) <= ' ' ? 1 : 0;
         }
-        RequestMemory.takeForRequest(3L * line.length() + ELEMENT * spaces);
+        RequestMemory.takeForRequest(Price.OPERATION, spaces, line.length());
         return QuotedWords.split(line.toArray())
                 .orElseThrow(() ->
                         new Problem(
@@ -218,7 +218,7 @@ final class CommandRoutes {
     }
 
     private static JsonNode json(Answer reply) {
-        RequestMemory.takeForReply(ELEMENT);
+        RequestMemory.takeForReply(Price.LIST, 1, 0);
         return switch (reply) {
             case Answer.Status(var word) -> Json.object().put("status", word);
             case Answer.Failure(var error) -> Json.object().put("error", error);

@@ -2,6 +2,7 @@ package io.minidote.http;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.json.JsonEffect;
@@ -35,12 +36,6 @@ final class DocumentRoutes {
     private static final String MERGE_PATCH = "application/merge-patch+json";
     private static final String JSON_PATCH = "application/json-patch+json";
     private static final String EXISTS = "the document exists";
-
-    /// The heap for each byte of a body: its copy, the compact text, and the names of its members.
-    private static final int HEAP_OF_TEXT = 6;
-
-    /// The same for a patch, each of whose parts becomes an effect.
-    private static final int HEAP_OF_PATCH = 40;
 
     private final ReplicaRequests replica;
 
@@ -110,7 +105,13 @@ final class DocumentRoutes {
         var matches =
                 valid(
                         "the parameter path",
-                        () -> path.get().select(root, new Budget(RequestMemory::takeForReply)));
+                        () ->
+                                path.get()
+                                        .select(
+                                                root,
+                                                new Budget(bytes ->
+                                                        RequestMemory.takeForReply(
+                                                                Price.COPY, 0, bytes))));
         reserve(JsonValues.length(matches));
         var out = new ByteWriter();
         JsonValues.write(matches, out);
@@ -119,11 +120,11 @@ final class DocumentRoutes {
 
     private static void reserve(long length) {
         RequestMemory.demandReplyFits(length);
-        RequestMemory.takeForReply(3 * length);
+        RequestMemory.takeForReply(Price.PORTION, 0, length);
     }
 
     private Reply put(Call call) {
-        var text = body(call, HEAP_OF_TEXT);
+        var text = body(call, Price.BODY);
         var condition = call.headers().get(HttpHeaderNames.IF_NONE_MATCH, "").strip();
         if (!condition.equals("*")) {
             return update(
@@ -152,7 +153,7 @@ final class DocumentRoutes {
 
     /// Without one of the two content types, an array is a JSON Patch.
     private Reply patch(Call call) {
-        var text = body(call, HEAP_OF_PATCH);
+        var text = body(call, Price.PATCH);
         var type = call.headers().get(HttpHeaderNames.CONTENT_TYPE, "").toLowerCase(Locale.ROOT);
         var kind = text.value().kind();
         if (type.startsWith(JSON_PATCH) || !type.startsWith(MERGE_PATCH) && kind == Kind.ARRAY) {
@@ -208,8 +209,8 @@ final class DocumentRoutes {
                 .run();
     }
 
-    private static JsonText body(Call call, int heap) {
-        RequestMemory.takeForRequest((long) heap * call.body().readableBytes());
+    private static JsonText body(Call call, Price price) {
+        RequestMemory.takeForRequest(price, 0, call.body().readableBytes());
         return valid(
                 "the body",
                 () -> JsonValues.parse(Bytes.owning(ByteBufUtil.getBytes(call.body()))));

@@ -2,6 +2,7 @@ package io.minidote.http;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Excerpt;
+import io.minidote.budget.Price;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
 import io.netty.buffer.ByteBufUtil;
@@ -37,12 +38,6 @@ final class Json {
     private static final int LONGEST_NUMBER = 400;
     private static final String BASE64 = "base64";
     private static final int LONG = 1024;
-
-    /// The heap for a text in a tree, without its characters.
-    private static final int NODE = 60;
-
-    /// The heap for an object with few members in a tree.
-    static final int OBJECT = 240;
 
     /// Advice in the library's messages that is meant for its callers and not for clients.
     private static final Pattern ADVICE =
@@ -125,7 +120,7 @@ final class Json {
     }
 
     static JsonNode of(Bytes bytes) {
-        RequestMemory.takeForReply(NODE + 2L * bytes.length());
+        RequestMemory.takeForReply(Price.REPLY_TEXT, 1, bytes.length());
         return isText(bytes)
                 ? MAPPER.getNodeFactory().stringNode(bytes.text())
                 : object().put(BASE64, Base64.getEncoder().encodeToString(bytes.toArray()));
@@ -198,7 +193,7 @@ final class Json {
 
     /// A node that is written as this JSON text.
     static JsonNode raw(Bytes text) {
-        RequestMemory.takeForReply(NODE + 2L * text.length());
+        RequestMemory.takeForReply(Price.REPLY_TEXT, 1, text.length());
         return MAPPER.getNodeFactory().rawValueNode(new RawValue(text.text()));
     }
 

@@ -1,16 +1,11 @@
 package io.minidote.http;
 
+import io.minidote.budget.Price;
 import io.netty.buffer.ByteBuf;
 import io.netty.util.ByteProcessor;
 
 /// Estimates from the text of a JSON document how much heap its tree and the operations in it take.
 final class JsonWeight implements ByteProcessor {
-
-    /// A node with its string, and the byte string that is made from it.
-    private static final int VALUE = 100;
-
-    /// An object or a list, with its table.
-    private static final int CONTAINER = 200;
 
     private long kept;
     private boolean inString;
@@ -26,7 +21,7 @@ final class JsonWeight implements ByteProcessor {
     static JsonWeight of(ByteBuf text) {
         var weight = new JsonWeight();
         text.forEachByte(weight);
-        weight.kept += (weight.wide ? 3L : 2L) * text.readableBytes();
+        weight.kept += Price.TREE_VALUE.of(0, text.readableBytes() * (weight.wide ? 3L : 2L) / 2);
         return weight;
     }
 
@@ -51,9 +46,9 @@ final class JsonWeight implements ByteProcessor {
             inString = true;
             length = 0;
         } else if (next == ',' || next == ':') {
-            kept += VALUE;
+            kept += Price.TREE_VALUE.of(1, 0);
         } else if (next == '{' || next == '[') {
-            kept += CONTAINER;
+            kept += Price.TREE_CONTAINER.of(1, 0);
         }
         return true;
     }

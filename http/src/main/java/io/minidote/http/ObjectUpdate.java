@@ -3,6 +3,7 @@ package io.minidote.http;
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
 import io.minidote.base.Weighed;
+import io.minidote.budget.Price;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.doors.users.Access;
@@ -123,7 +124,7 @@ final class ObjectUpdate {
         if (tooLong.isPresent()) {
             throw new Problem(ProblemType.TOO_LARGE, tooLong.get()).with("limit", "limit.value");
         }
-        RequestMemory.takeForRequest(size.heap());
+        RequestMemory.takeForRequest(Price.COPY, 0, size.heap());
         keys = changes.stream().<Key<?, ?, ?>>map(Change::key).distinct().toList();
         keys.forEach(key -> Gate.demandOpen(key.bucket()));
     }

@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.budget.Price;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ final class ReplyBuffer extends OutputStream {
     public void write(byte[] bytes, int from, int count) {
         length += count;
         RequestMemory.demandReplyFits(length);
-        RequestMemory.takeForReply(2L * count); // as a piece, and in the whole
+        RequestMemory.takeForReply(Price.COPY, 0, 2L * count); // as a piece, and in the whole
         pieces.add(Arrays.copyOfRange(bytes, from, from + count));
     }
 

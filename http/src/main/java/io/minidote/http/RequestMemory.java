@@ -1,5 +1,7 @@
 package io.minidote.http;
 
+import io.minidote.budget.Price;
+import io.minidote.budget.Reservation;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -46,19 +48,22 @@ final class RequestMemory {
         }
     }
 
-    /// Announces memory for reading or carrying out the request.
+    /// Charges for reading or carrying out the request.
     ///
     /// @throws Problem if there is no room
-    static void takeForRequest(long bytes) {
-        if (CURRENT.isBound()) {
-            CURRENT.get().take(bytes, ProblemType.TOO_LARGE);
-        }
+    static void takeForRequest(Price price, long elements, long bytes) {
+        take(ProblemType.TOO_LARGE, price, elements, bytes);
     }
 
     /// The same for building the reply.
-    static void takeForReply(long bytes) {
+    static void takeForReply(Price price, long elements, long bytes) {
+        take(ProblemType.TOO_LONG, price, elements, bytes);
+    }
+
+    private static void take(ProblemType otherwise, Price price, long elements, long bytes) {
         if (CURRENT.isBound()) {
-            CURRENT.get().take(bytes, ProblemType.TOO_LONG);
+            CURRENT.get().otherwise = otherwise;
+            CURRENT.get().charge(price, elements, bytes);
         }
     }
 
@@ -84,48 +89,47 @@ final class RequestMemory {
     }
 
     /// The memory of one request.
-    private final class Share {
+    private final class Share extends Reservation {
 
-        private long taken;
-
-        /// The request may take this much without a further check.
-        private long granted = FREE;
-
+        private ProblemType otherwise = ProblemType.TOO_LARGE;
         private long fromPool;
         private boolean hasTurn;
 
-        void take(long bytes, ProblemType otherwise) {
-            taken += bytes;
-            if (taken <= granted || !hasTurn && takeFromPool()) {
-                return;
+        Share() {
+            super(FREE);
+        }
+
+        @Override
+        protected long grant(long step) {
+            if (!hasTurn && takeFromPool()) {
+                return total + FREE;
             }
             if (!hasTurn) {
                 awaitTurn();
             }
-            var most = room.applyAsLong(taken, taken - bytes);
-            // Earlier announcements may not be allocated yet, so it asks again halfway.
-            granted = Math.min(most, (taken + most) / 2);
-            if (taken > most) {
+            var most = room.applyAsLong(total, total - step);
+            if (total > most) {
                 throw new Problem(
                                 otherwise,
                                 "the request needs at least %d bytes of heap, and %d are free for it:"
                                         + " divide it, or raise memory.total or -Xmx",
-                                taken,
+                                total,
                                 most)
                         .with("limit", "heap");
             }
+            // Earlier charges may not be allocated yet, so it asks again halfway.
+            return (total + most) / 2;
         }
 
         /// One request gets at most a quarter of the pool.
         private boolean takeFromPool() {
-            var more = taken - fromPool;
-            if (taken > pool / 4
+            var more = total - fromPool;
+            if (total > pool / 4
                     || pooled.getAndUpdate(all -> all + more <= pool ? all + more : all) + more
                             > pool) {
                 return false;
             }
-            fromPool = taken;
-            granted = taken + FREE;
+            fromPool = total;
             return true;
         }
 
@@ -153,7 +157,7 @@ final class RequestMemory {
         }
 
         void keepOnly(long bytes) {
-            taken = Math.min(taken, bytes);
+            total = Math.min(total, bytes);
             if (hasTurn) {
                 granted = 0; // the data may have grown, so the room is measured again
             }
@@ -168,7 +172,7 @@ final class RequestMemory {
 
         void release() {
             leavePool();
-            taken = 0;
+            total = 0;
             granted = FREE;
             if (hasTurn) {
                 hasTurn = false;

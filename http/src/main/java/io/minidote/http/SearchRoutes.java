@@ -1,6 +1,7 @@
 package io.minidote.http;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.doors.users.Access;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
@@ -239,7 +240,7 @@ record SearchRoutes(HttpBackend backend, ReplicaRequests replica) {
                 (definition, page) -> {
                     var weight = page.rows().stream().mapToLong(Row::weight).sum();
                     RequestMemory.demandReplyFits(weight);
-                    RequestMemory.takeForReply(3 * weight);
+                    RequestMemory.takeForReply(Price.PORTION, 0, weight);
                     var reply = Json.object().put("total", page.total());
                     var results = reply.putArray("results");
                     for (var row : page.rows()) {

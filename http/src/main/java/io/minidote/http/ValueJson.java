@@ -1,6 +1,7 @@
 package io.minidote.http;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Extent;
@@ -27,7 +28,7 @@ final class ValueJson {
     ///
     /// @param most the maximum number of elements of a set, list or map
     static JsonNode of(DataType<?, ?, ?> type, Crdt<?, ?, ?> state, int most) {
-        RequestMemory.takeForReply(Json.OBJECT + Extent.ofValue(state, most));
+        RequestMemory.takeForReply(Price.REPLY_OBJECT, 1, Extent.ofValue(state, most));
         var value = state.value(most);
         return value instanceof Bytes && !state.exists()
                 ? Json.MAPPER.getNodeFactory().nullNode()
@@ -67,7 +68,7 @@ final class ValueJson {
 
     /// The fields of a map are sorted by name; the members of a sorted set, by score.
     private static JsonNode of(Map<?, ?> map, int most) {
-        RequestMemory.takeForReply((long) Json.OBJECT * Math.min(most, map.size()));
+        RequestMemory.takeForReply(Price.REPLY_OBJECT, Math.min(most, map.size()), 0);
         return map instanceof SortedMap<?, ?> ? fields(map, most) : members(map, most);
     }
 

@@ -3,6 +3,7 @@ package io.minidote.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.Price;
 import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.doors.users.Users;
 import io.minidote.link.MemoryNetwork;
@@ -139,15 +140,17 @@ class RequestMemoryTest {
     @Test
     void largeRequestWaitsForAnotherButASmallOneDoesNot() throws Exception {
         var memory = new RequestMemory((_, _) -> ROOM, ROOM / 4, ROOM);
-        var large = new Thread(() -> memory.run(() -> RequestMemory.takeForRequest(ROOM)));
+        var large =
+                new Thread(
+                        () -> memory.run(() -> RequestMemory.takeForRequest(Price.COPY, 0, ROOM)));
         memory.run(() -> {
-            RequestMemory.takeForRequest(ROOM);
+            RequestMemory.takeForRequest(Price.COPY, 0, ROOM);
             large.start();
             while (large.isAlive() && large.getState() != Thread.State.TIMED_WAITING) {
                 Thread.yield();
             }
             for (var i = 0; i < 10; i++) {
-                memory.run(() -> RequestMemory.takeForRequest(ROOM / 16));
+                memory.run(() -> RequestMemory.takeForRequest(Price.COPY, 0, ROOM / 16));
             }
             assertThat(large.isAlive()).isTrue();
         });
