@@ -3,6 +3,8 @@ package io.minidote.search.query;
 import io.minidote.budget.Account;
 import io.minidote.budget.Claim;
 import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.Price;
+import io.minidote.budget.Reservation;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.search.schema.SearchException;
 import java.lang.management.ManagementFactory;
@@ -11,7 +13,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /// The processor time and memory that one request may take. For one thread at a time.
-public final class SearchBudget implements AutoCloseable {
+public final class SearchBudget extends Reservation implements AutoCloseable {
 
     private static final int STEPS_PER_CHECK = 128;
 
@@ -21,8 +23,6 @@ public final class SearchBudget implements AutoCloseable {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private final Account memory;
-    private long used;
-    private long reserved;
     private long limit = Long.MAX_VALUE;
     private long began;
     private long processorBegan;
@@ -30,6 +30,7 @@ public final class SearchBudget implements AutoCloseable {
 
     /// @param memory of all requests together
     public SearchBudget(Account memory) {
+        super(0);
         this.memory = memory;
     }
 
@@ -74,21 +75,24 @@ public final class SearchBudget implements AutoCloseable {
 
     /// @param bytes negative for memory that is free again
     public void hold(long bytes) {
-        used += bytes;
-        if (used > reserved) {
-            var more = used - reserved + Math.min(used, PORTION);
-            reserved += more;
-            if (!memory.add(more)) {
-                throw new SearchException(
-                        SearchException.Reason.LIMIT,
-                        "The results exceed search.memory; use LIMIT, fewer fields or fewer clauses, or raise the setting");
-            }
-            if (!memory.fits(Claim.REQUEST, more)) {
-                throw new SearchException(
-                        SearchException.Reason.LIMIT,
-                        "The results exceed the free memory of the node; use LIMIT, fewer fields or fewer clauses, or add memory");
-            }
+        charge(Price.COPY, 0, bytes);
+    }
+
+    @Override
+    protected long grant(long step) {
+        var more = total - granted + Math.min(total, PORTION);
+        granted += more;
+        if (!memory.add(more)) {
+            throw new SearchException(
+                    SearchException.Reason.LIMIT,
+                    "The results exceed search.memory; use LIMIT, fewer fields or fewer clauses, or raise the setting");
         }
+        if (!memory.fits(Claim.REQUEST, more)) {
+            throw new SearchException(
+                    SearchException.Reason.LIMIT,
+                    "The results exceed the free memory of the node; use LIMIT, fewer fields or fewer clauses, or add memory");
+        }
+        return granted;
     }
 
     /// Precedes a copy whose owner will [hold][#hold] it.
@@ -104,26 +108,26 @@ public final class SearchBudget implements AutoCloseable {
 
     /// Gives back the memory that is no longer held, and returns the rest.
     public long trim() {
-        memory.add(used - reserved);
-        reserved = used;
-        return used;
+        memory.add(total - granted);
+        granted = total;
+        return total;
     }
 
     /// Moves the held memory to a new owner that outlives this request.
     public SearchBudget transfer() {
         var heir = new SearchBudget(memory);
-        heir.used = used;
-        heir.reserved = reserved;
-        used = 0;
-        reserved = 0;
+        heir.total = total;
+        heir.granted = granted;
+        total = 0;
+        granted = 0;
         return heir;
     }
 
     /// Gives the memory back.
     @Override
     public void close() {
-        memory.add(-reserved);
-        reserved = 0;
-        used = 0;
+        memory.add(-granted);
+        granted = 0;
+        total = 0;
     }
 }
