@@ -65,14 +65,14 @@ public final class Minidote extends Database implements AutoCloseable {
 
     private final Node node;
     private final Duration timeout;
-    private final Admission admission;
+    private final ValueLimit valueLimit;
     final SlotCheck slots;
 
     private Minidote(Node node) {
         this.node = node;
         slots = new SlotCheck(node.shards(), () -> node.view().move());
         timeout = node.configuration().get(Setting.SESSION_TIMEOUT);
-        admission = new Admission(new ValueLimit(node.configuration().get(Setting.LIMIT_VALUE)));
+        valueLimit = new ValueLimit(node.configuration().get(Setting.LIMIT_VALUE));
     }
 
     /// Opens a node and begins to run; [#awaitServing] waits until it serves. A node without peers
@@ -227,7 +227,7 @@ public final class Minidote extends Database implements AutoCloseable {
             // Asynchronous callers get it through their future.
             return _ -> new Intent.Outcome.Refused(String.valueOf(refused.getMessage()));
         }
-        return admission.intent(changes);
+        return ChangeReservation.intent(changes, valueLimit);
     }
 
     private Intent once(List<Change<?, ?, ?>> changes, RequestId request) {
@@ -470,7 +470,7 @@ public final class Minidote extends Database implements AutoCloseable {
     <S extends Crdt<S, O, E>, O, E, R> SingleStep<S, O, E, R> step(
             Change<S, O, E> sample, Function<OpenObject<S, O>, R> step) {
         slots.demand(sample.key());
-        return new SingleStep<>(admission, sample, step);
+        return new SingleStep<>(valueLimit, sample, step);
     }
 
     Response.Updated run(Intent intent, VectorClock clock) {
@@ -523,7 +523,7 @@ public final class Minidote extends Database implements AutoCloseable {
         if (response instanceof Response.Opened(var number, var at, var view, _)) {
             return new Transaction(
                     this,
-                    admission,
+                    valueLimit,
                     number,
                     new InteractiveTransaction(
                             at, view, view.at(node::now).time(), ProcessMemory::fitsBeside));

@@ -6,6 +6,7 @@ import io.minidote.replica.Change;
 import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
+import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Writing;
 import java.util.List;
 import java.util.Optional;
@@ -13,12 +14,12 @@ import java.util.function.Function;
 
 /// [Database#inOneStep] as a transaction of its own.
 record SingleStep<S extends Crdt<S, O, E>, O, E, R>(
-        Admission admission, Change<S, O, E> sample, Function<OpenObject<S, O>, R> step) {
+        ValueLimit limit, Change<S, O, E> sample, Function<OpenObject<S, O>, R> step) {
 
     Intent intent() {
         var key = sample.key();
         var size = ChangeSize.of(List.of(sample));
-        var tooLarge = admission.refusal(size, 0);
+        var tooLarge = ChangeReservation.refusal(size, limit);
         Intent intent =
                 writing -> {
                     if (writing.conditions().strong().covers(key.bucket(), key.key())) {
@@ -45,7 +46,7 @@ record SingleStep<S extends Crdt<S, O, E>, O, E, R>(
                 if (tooLarge.isPresent()) {
                     throw new NotDone.Refused(tooLarge.get());
                 }
-                if (admission.limit().update(writing, sample.key(), operation)
+                if (limit.update(writing, sample.key(), operation)
                         instanceof Prepared.Refused<E>(var why)) {
                     throw new NotDone.Refused(sample.key() + ": " + why);
                 }

@@ -2,6 +2,7 @@ package io.minidote.api;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.NullCheck;
+import io.minidote.budget.Price;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
@@ -12,6 +13,7 @@ import io.minidote.replica.ChangeSize;
 import io.minidote.replica.Intent;
 import io.minidote.replica.RefusalCode;
 import io.minidote.replica.RequestId;
+import io.minidote.replica.ValueLimit;
 import io.minidote.replica.Watched;
 import io.minidote.shard.Slots;
 import io.minidote.state.TakenBack;
@@ -36,7 +38,7 @@ public final class Transaction extends Database implements AutoCloseable {
     }
 
     private final Minidote database;
-    private final Admission admission;
+    private final ValueLimit limit;
     private final long number;
     private final InteractiveTransaction sketch;
     private boolean ifUnchanged;
@@ -49,7 +51,7 @@ public final class Transaction extends Database implements AutoCloseable {
     private Optional<Object> firstStep = Optional.empty();
 
     /// The heap for its changes, which are made twice: here, and by the commit.
-    private long heap;
+    private final ChangeReservation memory = new ChangeReservation();
 
     /// The refusal of a change for lack of memory, which the commit repeats.
     private Optional<String> lackOfMemory = Optional.empty();
@@ -57,10 +59,9 @@ public final class Transaction extends Database implements AutoCloseable {
     /// The slot of its keys so far, in a database with shards.
     private int slot = Slots.NONE;
 
-    Transaction(
-            Minidote database, Admission admission, long number, InteractiveTransaction sketch) {
+    Transaction(Minidote database, ValueLimit limit, long number, InteractiveTransaction sketch) {
         this.database = database;
-        this.admission = admission;
+        this.limit = limit;
         this.number = number;
         this.sketch = sketch;
     }
@@ -113,21 +114,22 @@ public final class Transaction extends Database implements AutoCloseable {
         slot = database.slots.add(slot, change.key());
         firstStep = firstStep.or(() -> Optional.of(change));
         var size = ChangeSize.of(List.of(change));
-        var refusal = admission.refusal(size, heap + size.heap());
+        var refusal = limit.refusal(size.longest());
+        if (refusal.isEmpty()) {
+            refusal = memory.add(2 * size.heap());
+            lackOfMemory = refusal.isPresent() ? refusal : lackOfMemory;
+        }
         if (refusal.isPresent()) {
-            if (admission.limit().refusal(size.longest()).isEmpty()) {
-                lackOfMemory = refusal;
-            }
             throw new NotDone.Refused(refusal.get());
         }
-        if (sketch.update(change.key(), change.operation(), admission.limit())
+        if (sketch.update(change.key(), change.operation(), limit)
                 instanceof Prepared.Refused<E>(var why)) {
             if (RefusalCode.TOOLARGE.marks(why)) {
                 lackOfMemory = Optional.of(change.key() + ": " + why);
             }
+            memory.charge(Price.COPY, 0, -2 * size.heap());
             throw new NotDone.Refused(change.key() + ": " + why);
         }
-        heap += 2 * size.heap();
     }
 
     @Override
