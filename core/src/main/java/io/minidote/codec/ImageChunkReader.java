@@ -5,6 +5,7 @@ import io.minidote.base.Decoded;
 import io.minidote.base.MalformedBytes;
 import io.minidote.base.SharedBytes;
 import io.minidote.base.Weighed;
+import io.minidote.budget.HeapFull;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.ReplicaNumbers;
 import io.minidote.crdt.Crdt;
@@ -185,7 +186,7 @@ final class ImageChunkReader implements Weighed {
     private static <T> T decode(CausalReader in, Supplier<T> read) {
         try {
             return read.get();
-        } catch (MalformedBytes | ImageReader.NoRoom expected) {
+        } catch (MalformedBytes | HeapFull expected) {
             throw expected;
         } catch (RuntimeException contradiction) {
             throw in.malformed(

@@ -8,6 +8,7 @@ import io.minidote.base.Invariant;
 import io.minidote.base.SharedBytes;
 import io.minidote.broadcast.Chain;
 import io.minidote.broadcast.Head;
+import io.minidote.budget.HeapFull;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.HybridTime;
@@ -15,7 +16,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
-import io.minidote.image.ImageReader;
 import io.minidote.membership.Membership;
 import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
@@ -303,7 +303,7 @@ public final class SavedCodec {
                 return accept(chunk) instanceof Decoded.Malformed<Integer> malformed
                         ? new ChunkResult.Malformed(malformed.toString())
                         : new ChunkResult.Accepted();
-            } catch (ImageReader.NoRoom _) {
+            } catch (HeapFull _) {
                 return new ChunkResult.NoRoom();
             } finally {
                 images.fits = _ -> true;

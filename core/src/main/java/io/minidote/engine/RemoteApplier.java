@@ -8,7 +8,7 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
-import io.minidote.engine.context.FrameRoom;
+import io.minidote.engine.context.FrameReservation;
 import io.minidote.engine.context.Outbox;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Evictor;
@@ -137,7 +137,7 @@ final class RemoteApplier {
     private List<Arrival<Transaction>> read(List<Frame> frames) {
         try {
             return context.broadcast.read(frames);
-        } catch (FrameRoom.Missing missing) {
+        } catch (FrameReservation.Missing missing) {
             dropFor(missing);
             return frames.stream()
                     .takeWhile(frame -> !frame.first().equals(missing.frame))
@@ -147,7 +147,7 @@ final class RemoteApplier {
     }
 
     /// The frame is requested again. If it still has no room, [MergeHandler] fetches a state.
-    private void dropFor(FrameRoom.Missing missing) {
+    private void dropFor(FrameReservation.Missing missing) {
         droppedForMemory++;
         if (!missing.frame.equals(refusedFrames.put(missing.frame.replica(), missing.frame))) {
             context.note("the memory has no room for the elements of the update " + missing.frame);
@@ -233,7 +233,7 @@ final class RemoteApplier {
         Receipt receipt;
         try {
             receipt = context.broadcast.receive(arrival, mayWait(), this::deliver);
-        } catch (FrameRoom.Missing missing) {
+        } catch (FrameReservation.Missing missing) {
             dropFor(missing);
             return false;
         }

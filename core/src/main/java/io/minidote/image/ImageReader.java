@@ -5,6 +5,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.SharedBytes;
 import io.minidote.base.Weighed;
+import io.minidote.budget.HeapFull;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.ReplicaNumbers;
 import java.util.ArrayDeque;
@@ -21,15 +22,6 @@ public final class ImageReader implements Weighed {
     private static final int CHECKED_PAGES = 8;
 
     private static final long OBJECTS_OF_PAGES = 2 << 20;
-
-    /// Ends the reading of an object for which the process has no memory.
-    public static final class NoRoom extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        private NoRoom() {
-            super(null, null, false, false);
-        }
-    }
 
     private final @Nullable SharedBytes shared;
     private final LongPredicate fits;
@@ -130,7 +122,7 @@ public final class ImageReader implements Weighed {
     /// Ends the reading unless a large step has room.
     public void requireRoom(long bytes) {
         if (bytes >= OBJECTS_OF_PAGES && !fits.test(bytes)) {
-            throw new NoRoom();
+            throw new HeapFull();
         }
     }
 

@@ -2,6 +2,7 @@ package io.minidote.transfer;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.budget.Price;
 import io.minidote.codec.ChunkResult;
 import io.minidote.codec.SavedCodec;
 import io.minidote.crdt.Crdt;
@@ -21,10 +22,6 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If the memory has no room for both, the decoded part is dropped, and only the header remains.
 public final class StateLoader {
-
-    /// A collection that fills a chunk is there three times: as bytes, as unsorted entries, and as
-    /// a tree.
-    private static final int COPIES = 3;
 
     private final long attempt;
     private final MemoryLimit memory;
@@ -57,7 +54,7 @@ public final class StateLoader {
 
     /// Whether the next chunk is to be passed to [#accept]. After the first no, none is.
     public boolean wants(int chunkBytes) {
-        if (reader != null && chunks > 0 && !layout.fits().test((long) COPIES * chunkBytes)) {
+        if (reader != null && chunks > 0 && !layout.fits().test(Price.PORTION.of(0, chunkBytes))) {
             reader = null;
         }
         return reader != null;

@@ -17,6 +17,7 @@ import io.minidote.broadcast.SentBounds;
 import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.Tagged;
 import io.minidote.broadcast.Transit;
+import io.minidote.budget.Price;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridClock;
@@ -198,12 +199,13 @@ public final class ReplicaContext {
         try {
             var bytes = new CausalReader(frame.bytes());
             // If all voters refused a committed entry, no member would have a state with it.
-            if (bytes.remaining() > FrameRoom.ALWAYS
+            if (bytes.remaining() > FrameReservation.ALWAYS
                     && !state.strong().group().equals(Optional.of(frame.first().replica()))) {
-                bytes.checkCounts(new FrameRoom(frame.first(), state.layout().fits()));
+                var memory = new FrameReservation(frame.first(), state.layout().fits());
+                bytes.checkCounts(count -> memory.charge(Price.WRITE, count, 0));
             }
             return FrameCodec.read(frame, before, bytes);
-        } catch (FrameRoom.Missing missing) {
+        } catch (FrameReservation.Missing missing) {
             throw missing;
         } catch (RuntimeException | StackOverflowError thrown) {
             return new Decoded.Malformed<>(0, "a transaction", thrown.toString());

@@ -1,21 +1,19 @@
 package io.minidote.engine.context;
 
-import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.Price;
+import io.minidote.budget.Reservation;
 import io.minidote.clock.Dot;
-import java.util.function.IntConsumer;
 import java.util.function.LongPredicate;
 
 /// Asks for memory while a peer's frame is decoded. Short elements take many times their bytes, and
 /// the origin may have had more room than this replica.
-public final class FrameRoom implements IntConsumer {
+public final class FrameReservation extends Reservation {
 
     /// Even a full node has room for this many elements. Each takes at least a byte of its frame.
     static final int ALWAYS = 150_000;
 
-    private static final int STRIDE = 20_000;
-
-    /// The heap of an element in its effect and in the changed object.
-    private static final long ELEMENT = MemoryBudget.ELEMENT * 3 / 2;
+    private static final long FREE = Price.WRITE.of(ALWAYS, 0);
+    private static final long STRIDE = Price.WRITE.of(20_000, 0);
 
     /// Ends the decoding.
     public static final class Missing extends RuntimeException {
@@ -31,22 +29,18 @@ public final class FrameRoom implements IntConsumer {
 
     private final Dot frame;
     private final LongPredicate fits;
-    private long elements;
-    private long granted = ALWAYS;
 
-    FrameRoom(Dot frame, LongPredicate fits) {
+    FrameReservation(Dot frame, LongPredicate fits) {
+        super(FREE);
         this.frame = frame;
         this.fits = fits;
     }
 
     @Override
-    public void accept(int count) {
-        elements += count;
-        if (elements > granted) {
-            granted = elements + Math.max(STRIDE, elements / 8);
-            if (!fits.test((elements - ALWAYS) * ELEMENT)) {
-                throw new Missing(frame);
-            }
+    protected long grant(long step) {
+        if (!fits.test(total - FREE)) {
+            throw new Missing(frame);
         }
+        return total + Math.max(STRIDE, total / 8);
     }
 }
