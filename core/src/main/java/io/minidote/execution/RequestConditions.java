@@ -18,6 +18,7 @@ public final class RequestConditions implements Writing.Conditions {
     boolean forbidsEviction;
     boolean allowsMargin;
     private boolean isLoad;
+    @Nullable Runnable relief;
 
     RequestConditions(TransactionBuilder request) {
         this.request = request;
@@ -46,6 +47,11 @@ public final class RequestConditions implements Writing.Conditions {
     public void markAsLoad() {
         allowMargin();
         isLoad = true;
+    }
+
+    @Override
+    public void repeatAfter(Runnable relief) {
+        this.relief = relief;
     }
 
     @Override

@@ -19,6 +19,12 @@ public interface StepLimit {
         return false;
     }
 
+    /// Whether a request that lacks memory is withdrawn, and returns after `relief`. A batch then
+    /// ends after its first `done` updates, and has no response if that is 0.
+    default boolean postpones(CallId id, int done, Runnable relief) {
+        return false;
+    }
+
     /// Whether another transaction that has waited for others is delivered. The rest follows in
     /// later steps.
     default boolean admitsDelivery() {

@@ -22,6 +22,9 @@ public final class PendingCall implements CallId {
 
     private boolean isAnswered;
 
+    /// Whether it, or the first update of its batch, has waited for memory.
+    boolean wasPostponed;
+
     /// The memory that it holds until it is answered.
     private long bytes;
 

@@ -51,6 +51,9 @@ public final class RequestLine {
     /// The number of requests in the latest turn.
     private int taken;
 
+    /// The mail of the clients that wait for memory. It counts as queued.
+    private final IdentityHashMap<Object, List<Mail>> paused = new IdentityHashMap<>();
+
     /// The clients that move to the end before the next take.
     private Set<Object> served = Collections.emptySet();
 
@@ -59,8 +62,10 @@ public final class RequestLine {
         this.limit = limit;
     }
 
+    /// Whether nothing can be taken.
     public boolean isEmpty() {
-        return mails.isEmpty() && fences.isEmpty();
+        return mails.isEmpty()
+                && (fences.isEmpty() || !paused.isEmpty() && !fences.element().isDue());
     }
 
     public boolean isBrief() {
@@ -95,6 +100,7 @@ public final class RequestLine {
         if (mail instanceof Mail.Request(Input.Fence _, _, _)) {
             var fence = new Fence(mail, new IdentityHashMap<>());
             mails.forEach(earlier -> countAhead(fence, earlier, 1));
+            paused.values().forEach(all -> all.forEach(earlier -> countAhead(fence, earlier, 1)));
             fences.add(fence);
         } else {
             mails.add(mail);
@@ -108,6 +114,18 @@ public final class RequestLine {
         count(mail, 1);
         countAhead(mail, 1);
         taken = 0;
+    }
+
+    /// Keeps all mail of this mail's client back, until [#resume] or its [Input.GiveUp].
+    public void pause(Mail mail) {
+        paused.putIfAbsent(client(mail), new ArrayList<>());
+    }
+
+    public void resume(Mail mail) {
+        var kept = paused.remove(client(mail));
+        if (kept != null) {
+            kept.reversed().forEach(mails::addFirst);
+        }
     }
 
     private void countAhead(Mail mail, int sign) {
@@ -148,6 +166,14 @@ public final class RequestLine {
         }
         for (var left = (long) most * BRIEF_FOR_ONE; left > 0 && !mails.isEmpty(); ) {
             var mail = mails.remove();
+            var kept = paused.isEmpty() ? null : paused.get(client(mail));
+            if (kept != null) {
+                kept.add(mail);
+                if (mail instanceof Mail.Event) {
+                    resume(mail);
+                }
+                continue;
+            }
             count(mail, -1);
             countAhead(mail, -1);
             turn.add(mail);
@@ -166,6 +192,8 @@ public final class RequestLine {
 
     /// Adds all mails to `turn`.
     public void takeAll(List<Mail> turn) {
+        paused.values().forEach(kept -> kept.reversed().forEach(mails::addFirst));
+        paused.clear();
         do {
             var _ = take(Integer.MAX_VALUE, turn);
         } while (!isEmpty());

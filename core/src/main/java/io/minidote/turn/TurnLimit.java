@@ -1,5 +1,6 @@
 package io.minidote.turn;
 
+import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.StepLimit;
 import java.util.ArrayList;
@@ -61,7 +62,16 @@ public final class TurnLimit implements StepLimit {
 
     public final List<Mail> left = new ArrayList<>(0);
 
-    private Input.@Nullable Request latest;
+    private Mail.@Nullable Request latest;
+
+    /// Whether a collection was in vain for that request. Its later updates get no further one.
+    private boolean isRefused;
+
+    /// The work that frees memory for a request of this turn; null if none lacks any.
+    public @Nullable Runnable relief;
+
+    /// The request in [#left] that waits for it.
+    public @Nullable Mail postponed;
 
     /// @param mails one for each input of the step from `offset` on
     /// @param syncNanos the usual wait of a turn for the disk
@@ -89,7 +99,8 @@ public final class TurnLimit implements StepLimit {
                         : !mail.isOfPeer() || peers.admits(false);
         (isAdmitted ? handled : left).add(mail);
         if (mail instanceof Mail.Request request) {
-            latest = isAdmitted ? request.input() : null;
+            latest = isAdmitted ? request : null;
+            isRefused = false;
         }
         return isAdmitted;
     }
@@ -99,19 +110,45 @@ public final class TurnLimit implements StepLimit {
     @Override
     @SuppressWarnings("ReferenceEquality")
     public boolean cuts(Input.Updates updates, int done, boolean lacksRoom) {
-        if (updates != latest
+        if (latest == null
+                || updates != latest.input()
                 || !(updates.id() instanceof PendingCall call)
                 || clients.admits(lacksRoom)) {
             return false;
         }
+        left.add(rest(updates, call.divide(done, updates.batch().size() - done), done));
+        return true;
+    }
+
+    private static Mail rest(Input.Updates updates, PendingCall call, int done) {
         var batch = new DividedBatch.Rest(updates.batch(), done);
-        var rest =
-                new Input.Updates(
-                        call.divide(done, batch.size()),
-                        updates.atLeast(),
-                        updates.deadline(),
-                        batch);
-        left.add(new Mail.Request(rest, batch.size(), false));
+        var rest = new Input.Updates(call, updates.atLeast(), updates.deadline(), batch);
+        return new Mail.Request(rest, batch.size(), false);
+    }
+
+    /// A request that has waited in the replica is refused instead, but the memory is freed.
+    @Override
+    public boolean postpones(CallId id, int done, Runnable relief) {
+        if (latest == null
+                || !(latest.input().id() instanceof PendingCall call)
+                || !call.equals(id)) {
+            this.relief = this.relief == null ? relief : this.relief;
+            return false;
+        }
+        isRefused |= done == 0 && call.wasPostponed;
+        if (isRefused) {
+            return false;
+        }
+        postponed = latest;
+        if (done > 0 && latest.input() instanceof Input.Updates updates) {
+            call = call.divide(done, updates.batch().size() - done);
+            postponed = rest(updates, call, done);
+        }
+        call.wasPostponed = true;
+        left.add(postponed);
+        this.relief = relief;
+        clients.isOver = true; // later requests of its client must not run
+        latest = null;
         return true;
     }
 

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.LongBinaryOperator;
 import java.util.stream.Collectors;
 
 /// A node in memory with a Redis door, as a server has it.
@@ -29,6 +30,8 @@ final class NodeWithRedis implements HttpBackend, AutoCloseable {
 
     private final List<Minidote> nodes = TestNodes.TABLES.start(List.of("a", "b"));
     private final RedisDoor door;
+
+    LongBinaryOperator room = HttpBackend.super::roomForRequest;
 
     NodeWithRedis() throws IOException {
         this(Optional.empty());
@@ -52,6 +55,20 @@ final class NodeWithRedis implements HttpBackend, AutoCloseable {
                             new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
                     .readLine();
         }
+    }
+
+    @Override
+    public Optional<RedisDoor> redisDoor() {
+        return Optional.of(door);
+    }
+
+    int redisPort() {
+        return door.address().getPort();
+    }
+
+    @Override
+    public long roomForRequest(long needed, long taken) {
+        return room.applyAsLong(needed, taken);
     }
 
     Node inner() {

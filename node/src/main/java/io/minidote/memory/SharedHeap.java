@@ -14,7 +14,8 @@ import java.util.function.LongSupplier;
 /// [OutOfMemoryError]. A trial that loses its first chunk has therefore measured the free heap.
 ///
 /// A heap that looks tight keeps a part of its trial as a _reserve_. The loss of the reserve is the
-/// signal for the next trial, and leaves the program room to continue.
+/// signal for the next trial, and leaves the program room to continue. The last collections before
+/// a refusal are full ones.
 final class SharedHeap {
 
     /// The heap as the JVM shows it.

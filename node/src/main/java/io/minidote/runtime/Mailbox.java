@@ -403,6 +403,21 @@ public final class Mailbox {
         }
     }
 
+    /// Keeps the mail of a request's client back, or lets it continue.
+    void pause(Mail request, boolean pauses) {
+        lock.lock();
+        try {
+            if (pauses) {
+                line.pause(request);
+            } else {
+                line.resume(request);
+                lock.wake();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
     private static boolean isBulk(Input.Received message) {
         return Priority.of(message.envelope().message()) == Priority.BULK;
     }

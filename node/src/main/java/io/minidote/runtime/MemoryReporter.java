@@ -5,7 +5,13 @@ import io.minidote.budget.MemoryBudget;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Status;
+import io.minidote.turn.Mail;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /// Reports the tables to the guard of the memory after a turn, and runs the [TableCompactor].
 final class MemoryReporter {
@@ -24,6 +30,17 @@ final class MemoryReporter {
             ProcessMemory.BUDGET.open(MemoryBudget.Holder.TAIL, Long.MAX_VALUE);
     private final Account waiting =
             ProcessMemory.BUDGET.open(MemoryBudget.Holder.WAITING, Long.MAX_VALUE);
+
+    /// Collects for requests, so that the writer need not wait. Its thread ends when it is idle.
+    private final ThreadPoolExecutor reliefs =
+            new ThreadPoolExecutor(
+                    0,
+                    1,
+                    1,
+                    TimeUnit.SECONDS,
+                    new LinkedBlockingQueue<>(),
+                    Thread.ofPlatform().daemon().name("minidote-relief").factory());
+
     private long reportedAt = System.nanoTime();
     private boolean hasReader;
 
@@ -79,6 +96,18 @@ final class MemoryReporter {
                         compactor.returning(),
                         isRead),
                 now);
+    }
+
+    /// Frees memory on another thread. The client of a postponed request waits until then.
+    void relieve(Runnable relief, @Nullable Mail postponed) {
+        if (postponed != null) {
+            node.mailbox.pause(postponed, true);
+            var _ =
+                    CompletableFuture.runAsync(relief, reliefs)
+                            .whenComplete((_, _) -> node.mailbox.pause(postponed, false));
+        } else if (reliefs.getQueue().isEmpty()) {
+            reliefs.execute(relief);
+        }
     }
 
     /// Whether the next turn may wait.

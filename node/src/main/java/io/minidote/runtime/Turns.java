@@ -255,6 +255,9 @@ final class Turns {
                 node.gateway.withdraw(limit.left);
                 node.mailbox.putBack(limit.left, limit.handled);
             }
+            if (limit.relief != null) {
+                memory.relieve(limit.relief, limit.postponed);
+            }
         }
         var stepped = System.nanoTime();
         backlogged = node.mailbox.backlogged();

@@ -58,6 +58,38 @@ class TurnLimitTest {
     }
 
     @Test
+    void aPausedClientKeepsItsOrderAndHoldsAFenceButNoOtherClient() {
+        var first = offer("a", 1);
+        var second = offer("a", 1);
+        var other = offer("b", 1);
+        var mail = new Mail.Request(first, 1, false);
+        mailbox.pause(mail, true);
+        assertThat(turn()).containsExactly(other);
+
+        var fence = new Input.Settle(new PendingCall(responses::add));
+        assertThat(mailbox.offer(fence)).isEqualTo(Mailbox.Offer.TAKEN);
+        assertThat(turn()).isEmpty();
+        assertThat(mailbox.isUrgent()).isFalse();
+
+        mailbox.pause(mail, false);
+        for (var next : List.of(first, second, fence)) {
+            assertThat(turn()).containsExactly(next);
+        }
+    }
+
+    @Test
+    void aPauseEndsWhenItsClientGivesUp() {
+        var first = offer("a", 1);
+        mailbox.pause(new Mail.Request(first, 1, false), true);
+        assertThat(turn()).isEmpty();
+        mailbox.put(1, new Input.GiveUp(first.id()));
+        var reconnected = offer("b", 1);
+        for (var next : List.of(first, new Input.GiveUp(first.id()), reconnected)) {
+            assertThat(turn()).containsExactly(next);
+        }
+    }
+
+    @Test
     void peersAndClientsHaveTheirOwnTime() {
         var first = offer("a", 1);
         var second = offer("a", 1);

@@ -98,6 +98,9 @@ public final class Writer {
 
     private StepLimit stepLimit = StepLimit.NONE;
 
+    /// The latest batch; null once it is postponed.
+    private @Nullable CallId batchId;
+
     /// The objects that the running commit requires to be unchanged.
     private List<Key<?, ?, ?>> unchanged = List.of();
 
@@ -210,6 +213,7 @@ public final class Writer {
     private boolean run(Input.Updates updates, Object[] results) {
         var batch = updates.batch();
         var list = Arrays.asList(results);
+        batchId = updates.id();
         for (var i = Math.max(0, list.indexOf(null)); i < results.length; i++) {
             var lacksRoom = mustAppendFirst();
             if (i > 0 && stepLimit.cuts(updates, i, lacksRoom)) {
@@ -223,6 +227,13 @@ public final class Writer {
             }
             var item = new BatchItem(list, i);
             execute(item, null, batch.intent(i)).ifPresent(what -> item.done(what.otherwise()));
+            if (batchId == null) {
+                batch.pause();
+                if (i > 0) {
+                    answer(updates, Arrays.copyOf(results, i));
+                }
+                return true;
+            }
             serveBlocked();
         }
         answer(updates, results);
@@ -353,6 +364,9 @@ public final class Writer {
     private Optional<Intent.Outcome.Expects> execute(
             CallId id, @Nullable View view, Intent intent, TransactionBuilder builder) {
         var outcome = intent.on(builder);
+        if (isPostponed(id, builder.relief())) {
+            return Optional.empty();
+        }
         if (view != null) {
             builder.strongWrites().requireIfStrong(unchanged);
         }
@@ -390,6 +404,14 @@ public final class Writer {
             builder.lacking().forEach(this::requestRights);
         }
         return Optional.empty();
+    }
+
+    private boolean isPostponed(CallId id, @Nullable Runnable relief) {
+        if (relief != null && id instanceof BatchItem item && batchId != null) {
+            batchId = stepLimit.postpones(batchId, item.index(), relief) ? null : batchId;
+            return batchId == null;
+        }
+        return relief != null && stepLimit.postpones(id, 0, relief);
     }
 
     private static boolean mayChangeKeys(TransactionBuilder drafted, Intent intent) {
