@@ -141,7 +141,7 @@ public class Attempt implements Writing, ReadContext {
 
     @Override
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
-        memory.step();
+        Charges.element();
         return writing.read(key);
     }
 

@@ -84,35 +84,6 @@ public interface ReadContext extends UserData {
     }
 
     static ReadContext of(Writing writing) {
-        if (writing instanceof Attempt attempt) {
-            return attempt;
-        }
-        return new ReadContext() {
-            @Override
-            public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {
-                Charges.element();
-                return writing.read(key);
-            }
-
-            @Override
-            public List<DataType<?, ?, ?>> types(Bytes bucket, Bytes key) {
-                return writing.types(bucket, key);
-            }
-
-            @Override
-            public void fetch(Bytes bucket, List<Bytes> keys) {
-                writing.fetch(bucket, keys);
-            }
-
-            @Override
-            public long now() {
-                return writing.time().millis();
-            }
-
-            @Override
-            public Bucket bucket(Bytes bucket) {
-                return writing.bucket(bucket);
-            }
-        };
+        return writing instanceof Attempt attempt ? attempt : new Attempt(writing);
     }
 }
