@@ -14,6 +14,8 @@ public enum Price {
     RESULT(32, 4),
     /// Changes in a large collection or document, each of which copies the neighbours in its leaf.
     LEAF(1 << 10, 0),
+    /// The entries that a reset names, unless it hides their trace.
+    RESET(512, 0),
     /// The copies of a transaction that is logged in parts: effects, objects, encoding and frames.
     PARTS(0, 6),
     /// Bytes that are copied to their pieces, to their object, and to a frame, a reply or an index.

@@ -6,6 +6,7 @@ import io.minidote.base.LazyList;
 import io.minidote.base.NullCheck;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
+import io.minidote.budget.Price;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
@@ -14,7 +15,6 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
-import io.minidote.crdt.entries.EntryResets;
 import io.minidote.crdt.entries.EntryUndo;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -382,7 +382,7 @@ public record RecursiveResetMap(Fields fields)
                 .memory(field ->
                         FieldResets.isHideable(field) || field.type() == Expiry.TYPE
                                 ? 0
-                                : EntryResets.ELEMENT);
+                                : Price.RESET.of(1, 0));
     }
 
     /// The part of [#namedByReset] that [Operation.ResetWithLives] does not name.

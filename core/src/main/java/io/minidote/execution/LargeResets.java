@@ -1,6 +1,7 @@
 package io.minidote.execution;
 
 import io.minidote.base.Capability;
+import io.minidote.budget.Price;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Deletions;
@@ -134,18 +135,18 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
     /// @param unnamed the number of their times to live that it does not name
     private boolean fits(long unnamed, Crdt<?, ?, ?>... objects) {
         var named = -unnamed;
-        var bytes = -unnamed * EntryResets.ELEMENT;
+        var bytes = Price.RESET.of(-unnamed, 0);
         for (var object : objects) {
             named += object.namedByReset();
             bytes += object.memoryOfReset();
             bytes +=
-                    object instanceof RecursiveResetMap map ? map.lives() * EntryResets.ELEMENT : 0;
+                    object instanceof RecursiveResetMap map ? Price.RESET.of(map.lives(), 0) : 0;
         }
         if (!Capability.HIDDEN_TRACES.isIn(request.level())) {
-            bytes = named * EntryResets.ELEMENT; // earlier releases need that to apply it
+            bytes = Price.RESET.of(named, 0); // earlier releases need that to apply it
         }
         return named <= EntryResets.FEW
-                || bytes <= EntryResets.FEW * EntryResets.ELEMENT
+                || bytes <= Price.RESET.of(EntryResets.FEW, 0)
                 || isStrong() && mayWin()
                 || request.surroundings.room().test(bytes);
     }

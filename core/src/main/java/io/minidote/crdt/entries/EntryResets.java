@@ -3,6 +3,7 @@ package io.minidote.crdt.entries;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
+import io.minidote.budget.Price;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 import java.util.TreeMap;
@@ -15,14 +16,8 @@ import org.jspecify.annotations.Nullable;
 public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
         EntryMap<K, V> map) {
 
-    /// The heap for each named entry of a reset that does not hide its trace.
-    public static final long ELEMENT = 512;
-
     /// Even a full node has room for this many of them.
     public static final int FEW = 50_000;
-
-    /// The copies of a frame's bytes while it is written or assembled.
-    private static final long COPIES = 3;
 
     /// The usual bytes beside a name in the effect.
     private static final int TOTALS = 8;
@@ -104,7 +99,7 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
         var add =
                 named((key, _) ->
                         sum[0] +=
-                                COPIES * (map.form.name(key).length() + TOTALS)
+                                Price.PORTION.of(0, map.form.name(key).length() + TOTALS)
                                         + beside.applyAsLong(key));
         for (var i = 0L; i < SAMPLE && !entries.isEmpty(); i++) {
             map.decode(entries.at((int) (i * entries.size() / SAMPLE)), add);

@@ -2,6 +2,7 @@ package io.minidote.doors.redis.backup;
 
 import io.minidote.base.Bytes;
 import io.minidote.budget.HeapFull;
+import io.minidote.budget.Price;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -33,9 +34,6 @@ import java.util.stream.StreamSupport;
 /// - A reset would ban the elements of a `set_2p` for ever. A winning deletion does not.
 /// - Nothing empties a `set_go`, or a `set_2p` in a `map_go`, which no deletion reaches.
 final class Clearing {
-
-    /// The estimated heap for the reset of one field.
-    private static final long RESET_HEAP = 1 << 10;
 
     private final Writing writing;
     private final Bytes bucket;
@@ -84,7 +82,7 @@ final class Clearing {
 
     private static boolean fitsHeap(GrowOnlyMap map) {
         try {
-            Charges.bytes(RESET_HEAP * map.size());
+            Charges.report(Price.LEAF, map.size(), 0);
             return true;
         } catch (HeapFull _) {
             return false;
