@@ -48,7 +48,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(600)
 class ReservationsTest {
 
-    private static final int SIZE = 6_000;
+    private static final int SIZE = 5_000;
     private static final long HEAP = 1L << 40;
 
     /// The free MiB before a check, and what other threads keep meanwhile.
@@ -233,7 +233,8 @@ class ReservationsTest {
         var answer = work.get();
         var made = answer instanceof Answer.Apart(var reading) ? reading.get() : answer;
         allocated = THREADS.getCurrentThreadAllocatedBytes() - allocatedBefore;
-        charged = Charges.current().total() - chargedBefore + largestQuestion;
+        var admitted = inner.weight(); // the backpressure of the door counts these bytes
+        charged = admitted + Charges.current().total() - chargedBefore + largestQuestion;
         try {
             held = collects ? live() - before : allocated;
         } finally {

@@ -150,7 +150,7 @@ record Area(Place center, double width, double height, boolean isCircle, List<Pl
             }
             return;
         }
-        for (var member : set.ranking().slice(from, to)) {
+        for (var member : SortedSets.slice(set, from, to)) {
             var place = GeoScores.of(member.score());
             var distance = frame.touches(place, place) ? distance(place) : OptionalDouble.empty();
             if (distance.isPresent() && found.size() < most) {
