@@ -139,8 +139,7 @@ record LargeResets(TransactionBuilder request, OpenKey key) {
         for (var object : objects) {
             named += object.namedByReset();
             bytes += object.memoryOfReset();
-            bytes +=
-                    object instanceof RecursiveResetMap map ? Price.RESET.of(map.lives(), 0) : 0;
+            bytes += object instanceof RecursiveResetMap map ? Price.RESET.of(map.lives(), 0) : 0;
         }
         if (!Capability.HIDDEN_TRACES.isIn(request.level())) {
             bytes = Price.RESET.of(named, 0); // earlier releases need that to apply it

@@ -34,11 +34,14 @@ final class ChangeReservation extends Reservation {
     /// @return the reason if there is no room
     Optional<String> add(long bytes) {
         charge(Price.COPY, 0, bytes);
-        return total <= granted
-                ? Optional.empty()
-                : Optional.of(
+        if (total <= granted) {
+return Optional.empty();
+}
+var needed = total;
+total -= bytes;
+return Optional.of(
                         "the changes need about %d bytes of heap, and %d are free for them: make them in several transactions, or raise -Xmx"
-                                .formatted(total, granted));
+                                .formatted(needed, granted));
     }
 
     /// Half of the earlier charges is for the commit, and not allocated yet.
