@@ -39,7 +39,7 @@ class RouteReservationsTest {
                     .toList()
                     .toString();
 
-    private record Sample(String method, String route, String path, String body) {
+    record Sample(String method, String route, String path, String body) {
         @Override
         public String toString() {
             return method + " " + route;
@@ -209,7 +209,8 @@ class RouteReservationsTest {
     @FieldSource("SAMPLES")
     void eachRefusalChangesNothing(Sample sample) throws Exception {
         try {
-            for (refused = 0; refused < 100; refused++) {
+            for (var question = 0; question < 100; question++) {
+                refused = question;
                 var clock = node.inner().view().clock();
                 var got = send(sample.method(), sample.path(), sample.body());
                 if (ASKED.size() <= refused) {

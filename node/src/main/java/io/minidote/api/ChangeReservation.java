@@ -35,13 +35,13 @@ final class ChangeReservation extends Reservation {
     Optional<String> add(long bytes) {
         charge(Price.COPY, 0, bytes);
         if (total <= granted) {
-return Optional.empty();
-}
-var needed = total;
-total -= bytes;
-return Optional.of(
-                        "the changes need about %d bytes of heap, and %d are free for them: make them in several transactions, or raise -Xmx"
-                                .formatted(needed, granted));
+            return Optional.empty();
+        }
+        var needed = total;
+        total -= bytes;
+        return Optional.of(
+                "the changes need about %d bytes of heap, and %d are free for them: make them in several transactions, or raise -Xmx"
+                        .formatted(needed, granted));
     }
 
     /// Half of the earlier charges is for the commit, and not allocated yet.
