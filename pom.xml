@@ -7,7 +7,7 @@
 
     <groupId>io.minidote</groupId>
     <artifactId>minidote</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.7.0</version>
     <packaging>pom</packaging>
     <name>Minidote</name>
     <description>A causally consistent, active-active CRDT database for the JVM and for everything that speaks Redis.</description>
@@ -54,6 +54,10 @@
     <properties>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <maven.compiler.release>25</maven.compiler.release>
+        <!-- A fixed time for all entries of the jars, so that two builds of a commit give the same bytes. Ant needs it
+             in the second form to write the same in every time zone. -->
+        <project.build.outputTimestamp>2027-01-01T12:00:00Z</project.build.outputTimestamp>
+        <minidote.entry-time>01/01/2027 12:00 PM</minidote.entry-time>
         <minidote.build>target</minidote.build>
         <minidote.jar>${project.build.directory}/${project.build.finalName}.jar</minidote.jar>
         <!-- Quick tests end before optimising pays. In slow ones only the hottest code is optimised, in small units. -->
@@ -389,6 +393,13 @@
                 <plugin>
                     <artifactId>maven-jar-plugin</artifactId>
                     <version>3.5.1</version>
+                    <configuration>
+                        <archive>
+                            <manifest>
+                                <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
+                            </manifest>
+                        </archive>
+                    </configuration>
                     <executions>
                         <execution>
                             <id>default-jar</id>
@@ -401,23 +412,53 @@
                     </executions>
                 </plugin>
                 <plugin>
-                    <!-- The jar plugin hands a module-info to the jar tool of Maven's own JVM, and
-                         that of a JDK 17 cannot read one of 25. So it goes in afterwards, unread. -->
+                    <!-- Adds the commit and the module-info to the jar. The jar plugin would miss a new commit, and it
+                         hands a module-info to the jar tool of Maven's own JVM; that of a JDK 17 cannot read one of 25. -->
                     <artifactId>maven-antrun-plugin</artifactId>
                     <version>3.1.0</version>
                     <executions>
                         <execution>
-                            <id>module-info</id>
+                            <id>complete-jar</id>
                             <phase>package</phase>
                             <goals>
                                 <goal>run</goal>
                             </goals>
                             <configuration>
-                                <target xmlns:if="ant:if">
-                                    <available property="modular" file="${project.build.outputDirectory}/module-info.class"/>
-                                    <zip if:set="modular" destfile="${minidote.jar}" update="true">
-                                        <fileset file="${project.build.outputDirectory}/module-info.class"/>
-                                    </zip>
+                                <!-- Later steps use minidote.commit. -->
+                                <exportAntProperties>true</exportAntProperties>
+                                <target xmlns:if="ant:if" xmlns:unless="ant:unless">
+                                    <exec unless:set="minidote.commit" executable="sh" outputproperty="minidote.commit"
+                                          logError="true" failifexecutionfails="false" failonerror="true">
+                                        <arg file="${maven.multiModuleProjectDirectory}/deploy/commit"/>
+                                    </exec>
+                                    <property name="minidote.commit" value="unknown"/>
+                                    <available property="jar.exists" file="${minidote.jar}"/>
+                                    <loadproperties if:set="jar.exists" prefix="jar">
+                                        <zipentry zipfile="${minidote.jar}" name="META-INF/MANIFEST.MF"/>
+                                    </loadproperties>
+                                    <condition property="jar.incomplete">
+                                        <and>
+                                            <isset property="jar.exists"/>
+                                            <not>
+                                                <equals arg1="${jar.Minidote-Commit}" arg2="${minidote.commit}"/>
+                                            </not>
+                                        </and>
+                                    </condition>
+                                    <sequential if:set="jar.incomplete">
+                                        <!-- The jar keeps its time, so that a new commit alone recompiles no other module. -->
+                                        <property name="jar.copy" location="${project.build.directory}/jar.new"/>
+                                        <copy file="${minidote.jar}" tofile="${jar.copy}" overwrite="true"/>
+                                        <jar destfile="${jar.copy}" update="true" modificationtime="${minidote.entry-time}">
+                                            <fileset dir="${project.build.outputDirectory}" includes="module-info.class"/>
+                                            <manifest>
+                                                <attribute name="Minidote-Commit" value="${minidote.commit}"/>
+                                            </manifest>
+                                        </jar>
+                                        <touch file="${minidote.jar}">
+                                            <mergemapper to="${jar.copy}"/>
+                                        </touch>
+                                        <move file="${jar.copy}" tofile="${minidote.jar}" preservelastmodified="true"/>
+                                    </sequential>
                                 </target>
                             </configuration>
                         </execution>
@@ -473,6 +514,16 @@
                              into what they hold, such as comparators. Without the optimiser a JVM has only 48 MiB
                              for compiled code, and discards some of it early. -->
                         <argLine>${test.compiler} -XX:ReservedCodeCacheSize=240m ${test.collector} ${test.processors} --enable-native-access=ALL-UNNAMED -XX:+EnableDynamicAgentLoading --add-opens java.base/java.util=ALL-UNNAMED</argLine>
+                    </configuration>
+                </plugin>
+                <plugin>
+                    <!-- For deploy/release: the libraries that a module needs at run time, with their licences. -->
+                    <groupId>org.cyclonedx</groupId>
+                    <artifactId>cyclonedx-maven-plugin</artifactId>
+                    <version>2.9.3</version>
+                    <configuration>
+                        <includeProvidedScope>false</includeProvidedScope>
+                        <outputFormat>json</outputFormat>
                     </configuration>
                 </plugin>
                 <plugin>
@@ -674,6 +725,10 @@
         <profile>
             <!-- What a public repository wants beside each jar: JAVA_HOME=<jdk 25> mvn -Prelease install. -->
             <id>release</id>
+            <properties>
+                <!-- Otherwise install would skip a jar that differs from the installed one only by its commit. -->
+                <maven.jar.forceCreation>true</maven.jar.forceCreation>
+            </properties>
             <build>
                 <plugins>
                     <plugin>
@@ -698,6 +753,16 @@
                     <plugin>
                         <artifactId>maven-source-plugin</artifactId>
                         <version>3.4.0</version>
+                        <configuration>
+                            <forceCreation>true</forceCreation>
+                            <archive>
+                                <addMavenDescriptor>false</addMavenDescriptor>
+                                <manifestEntries>
+                                    <Implementation-Version>${project.version}</Implementation-Version>
+                                    <Minidote-Commit>${minidote.commit}</Minidote-Commit>
+                                </manifestEntries>
+                            </archive>
+                        </configuration>
                         <executions>
                             <execution>
                                 <id>sources</id>
@@ -713,6 +778,14 @@
                         <configuration>
                             <doclint>none</doclint>
                             <detectOfflineLinks>false</detectOfflineLinks>
+                            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                            <archive>
+                                <addMavenDescriptor>false</addMavenDescriptor>
+                                <manifestEntries>
+                                    <Implementation-Version>${project.version}</Implementation-Version>
+                                    <Minidote-Commit>${minidote.commit}</Minidote-Commit>
+                                </manifestEntries>
+                            </archive>
                         </configuration>
                         <executions>
                             <execution>

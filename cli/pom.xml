@@ -6,15 +6,13 @@
     <parent>
         <groupId>io.minidote</groupId>
         <artifactId>minidote</artifactId>
-        <version>0.1.0-SNAPSHOT</version>
+        <version>0.7.0</version>
     </parent>
     <artifactId>minidote-cli</artifactId>
     <name>Minidote cli</name>
     <description>The minidote command: the only place where all parts meet.</description>
 
     <properties>
-        <!-- Who builds may tell which commit this is, as the launcher does. -->
-        <minidote.commit/>
         <!-- The installation: what the archive has, and what ./minidote runs. -->
         <minidote.installation>${project.basedir}/target/minidote</minidote.installation>
         <minidote.jar>${minidote.installation}/lib/minidote.jar</minidote.jar>
@@ -80,15 +78,6 @@
 
     <build>
         <finalName>minidote</finalName>
-        <resources>
-            <resource>
-                <directory>src/main/resources</directory>
-            </resource>
-            <resource>
-                <directory>src/main/filtered</directory>
-                <filtering>true</filtering>
-            </resource>
-        </resources>
         <plugins>
             <plugin>
                 <!-- The tests run the packaged program: they start hundreds of nodes, and its launcher has them ready
@@ -147,7 +136,8 @@
                         <configuration>
                             <includeScope>runtime</includeScope>
                             <outputDirectory>${minidote.installation}/lib</outputDirectory>
-                            <useBaseVersion>true</useBaseVersion>
+                            <!-- Minidote's own jars change within a version. -->
+                            <overWriteReleases>true</overWriteReleases>
                             <overWriteSnapshots>true</overWriteSnapshots>
                         </configuration>
                     </execution>
@@ -185,6 +175,15 @@
                                              excludes="deploy/container/secrets/**"/>
                                 </copy>
                                 <copy file="../LICENSE" todir="${minidote.installation}/licenses"/>
+                                <echo file="${minidote.installation}/build.properties"
+                                      message="version=${project.version}${line.separator}commit=${minidote.commit}${line.separator}"/>
+                                <!-- An earlier build may have left jars of other versions. -->
+                                <pathconvert property="libraries" refid="maven.runtime.classpath" pathsep=",">
+                                    <flattenmapper/>
+                                </pathconvert>
+                                <delete>
+                                    <fileset dir="${minidote.installation}/lib" includes="*.jar" excludes="minidote.jar,${libraries}"/>
+                                </delete>
                                 <chmod perm="755">
                                     <fileset dir="${minidote.installation}" includes="minidote bin/*"/>
                                 </chmod>

@@ -1,6 +1,5 @@
 package io.minidote.cli;
 
-import io.minidote.cli.server.Build;
 import io.minidote.cli.server.Serve;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.Environment;
@@ -10,6 +9,7 @@ import io.minidote.migration.backup.BackupCommand;
 import io.minidote.migration.backup.RestoreCommand;
 import io.minidote.migration.exporting.ExportCommand;
 import io.minidote.migration.importing.ImportCommand;
+import io.minidote.node.report.Build;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

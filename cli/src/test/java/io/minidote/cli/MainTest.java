@@ -2,8 +2,8 @@ package io.minidote.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.cli.server.Build;
 import io.minidote.client.ExitCode;
+import io.minidote.node.report.Build;
 import io.minidote.programs.Child;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,7 +25,7 @@ class MainTest {
         var said = Said.by("--version");
         assertThat(said.exitCode()).isEqualTo(0);
         assertThat(said.out())
-                .startsWith("minidote " + Build.current().version())
+                .startsWith("minidote " + Build.current())
                 .contains("Java " + Runtime.version())
                 .doesNotContain("${");
         assertThat(said.err()).isEmpty();

@@ -7,6 +7,7 @@ import io.minidote.http.HttpDoorOptions;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
+import io.minidote.node.report.Build;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -19,7 +20,7 @@ public final class EmbeddedPorts implements AutoCloseable {
     private final RedisDoor redis;
     private final Optional<HttpDoor> http;
 
-    private EmbeddedPorts(Node node, String version) throws IOException {
+    private EmbeddedPorts(Node node) throws IOException {
         this.node = node;
         var configuration =
                 node.configuration().withClientLimits(node.configuration().memoryPlan().base());
@@ -29,8 +30,7 @@ public final class EmbeddedPorts implements AutoCloseable {
                         configuration,
                         node,
                         new ServerAdministration(configuration, node),
-                        security,
-                        version);
+                        security);
         try {
             redis = configuration.isSet(Setting.REDIS_PORT) ? port.open() : port.openForHttp();
         } catch (IOException failed) {
@@ -40,7 +40,7 @@ public final class EmbeddedPorts implements AutoCloseable {
             var _ = RedisPort.startSearch(node, redis);
             http =
                     opensHttp(configuration)
-                            ? Optional.of(openHttp(configuration, version))
+                            ? Optional.of(openHttp(configuration))
                             : Optional.empty();
         } catch (IOException | RuntimeException failed) {
             redis.close();
@@ -52,11 +52,10 @@ public final class EmbeddedPorts implements AutoCloseable {
                 .ifPresent(node.readiness()::offer);
     }
 
-    /// @param version of Minidote, as clients see it
     /// @throws IOException if a port is in use
-    public static EmbeddedPorts open(Node node, String version) throws IOException {
+    public static EmbeddedPorts open(Node node) throws IOException {
         NettyVersion.demand();
-        return new EmbeddedPorts(node, version);
+        return new EmbeddedPorts(node);
     }
 
     private static boolean opensHttp(Configuration configuration) {
@@ -64,10 +63,11 @@ public final class EmbeddedPorts implements AutoCloseable {
                 && configuration.get(Setting.HTTP_PORT).isPresent();
     }
 
-    private HttpDoor openHttp(Configuration configuration, String version) throws IOException {
+    private HttpDoor openHttp(Configuration configuration) throws IOException {
         try {
             return HttpDoor.open(
-                    HttpDoorOptions.of(configuration, version).withTls(security.tls()),
+                    HttpDoorOptions.of(configuration, Build.current().version())
+                            .withTls(security.tls()),
                     new ServerBackend(node, redis, security));
         } catch (IOException failed) {
             throw notListening(configuration, Setting.HTTP_HOST, Setting.HTTP_PORT, failed);

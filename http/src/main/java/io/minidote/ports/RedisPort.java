@@ -10,6 +10,7 @@ import io.minidote.memory.ProcessMemory;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
+import io.minidote.node.report.Build;
 import io.minidote.search.redis.SearchCommands;
 import io.minidote.search.service.SearchService;
 import java.io.IOException;
@@ -18,14 +19,11 @@ import java.util.List;
 import java.util.Optional;
 
 /// The Redis door that a configuration describes.
-///
-/// @param version of the program
 public record RedisPort(
         Configuration configuration,
         Node node,
         ServerAdministration administration,
-        DoorSecurity security,
-        String version) {
+        DoorSecurity security) {
 
     /// The settings that CONFIG SET can change while the server runs.
     private static final List<Setting<?>> TUNED =
@@ -113,6 +111,6 @@ public record RedisPort(
                                 configuration.get(Setting.LIMIT_SCRIPT_MEMORY)))
                 .withPassword(security.password())
                 .withTls(security.tls())
-                .withVersion(version);
+                .withBuild(Build.current().version(), Build.current().commit());
     }
 }

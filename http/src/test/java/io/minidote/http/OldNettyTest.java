@@ -38,7 +38,7 @@ class OldNettyTest {
             return switch (door) {
                 case "http" -> HttpDoor.open(HttpDoorOptions.at(0), db.node());
                 case "redis" -> RedisDoor.withoutPort(db.node());
-                default -> EmbeddedPorts.open(db.node(), "0");
+                default -> EmbeddedPorts.open(db.node());
             };
         }
     }

@@ -2,7 +2,6 @@ package io.minidote.spring;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.minidote.api.Minidote;
-import java.io.IOException;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.availability.ApplicationAvailabilityAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -71,8 +70,8 @@ public class MinidoteMonitoringAutoConfiguration {
     @ConditionalOnClass(MeterRegistry.class)
     static class Metrics {
         @Bean
-        NodeMeters minidoteMeters(Minidote minidote) throws IOException {
-            return new NodeMeters(minidote.node(), LibraryVersion.read());
+        NodeMeters minidoteMeters(Minidote minidote) {
+            return new NodeMeters(minidote.node());
         }
     }
 }

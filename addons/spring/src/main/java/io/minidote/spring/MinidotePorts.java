@@ -52,7 +52,7 @@ public final class MinidotePorts implements AutoCloseable {
                         "io.minidote.ports.EmbeddedPorts", MinidotePorts.class.getClassLoader())) {
             return new MinidotePorts(Optional.empty(), Optional.empty(), () -> {});
         }
-        var ports = EmbeddedPorts.open(node, LibraryVersion.read());
+        var ports = EmbeddedPorts.open(node);
         ports.redis().ifPresent(address -> LOG.info("Redis clients connect at {}", address));
         ports.http().ifPresent(address -> LOG.info("HTTP clients connect at {}", address));
         return new MinidotePorts(ports.redis(), ports.http(), ports::close);

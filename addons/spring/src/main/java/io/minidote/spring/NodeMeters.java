@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import io.minidote.node.Node;
 import io.minidote.node.metrics.NodeMetrics;
 import io.minidote.node.metrics.ResourceMetrics;
+import io.minidote.node.report.Build;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
@@ -20,14 +21,12 @@ final class NodeMeters implements MeterBinder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(NodeMeters.class);
 
     private final Node node;
-    private final String version;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(
                     Thread.ofPlatform().daemon().name("minidote-meters").factory());
 
-    NodeMeters(Node node, String version) {
+    NodeMeters(Node node) {
         this.node = node;
-        this.version = version;
     }
 
     @Override
@@ -39,7 +38,8 @@ final class NodeMeters implements MeterBinder, AutoCloseable {
 
     private void copy(MeterSink meters) {
         try {
-            new NodeMetrics(node, Optional.of(node), Map.of(), version).report(meters);
+            new NodeMetrics(node, Optional.of(node), Map.of(), Build.current().version())
+                    .report(meters);
             new ResourceMetrics(Optional.of(node), Map.of()).report(meters);
         } catch (RuntimeException | OutOfMemoryError failed) {
             // An exception would end the schedule, and leave old values in the meters.

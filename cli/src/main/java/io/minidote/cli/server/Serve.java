@@ -9,6 +9,7 @@ import io.minidote.local.NodeProcess;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.node.WrongConfiguration;
+import io.minidote.node.report.Build;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

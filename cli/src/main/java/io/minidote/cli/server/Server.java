@@ -15,6 +15,7 @@ import io.minidote.node.Node;
 import io.minidote.node.PortWarnings;
 import io.minidote.node.Setting;
 import io.minidote.node.WrongConfiguration;
+import io.minidote.node.report.Build;
 import io.minidote.ports.DoorSecurity;
 import io.minidote.ports.RedisPort;
 import io.minidote.ports.ServerAdministration;
@@ -170,13 +171,7 @@ public final class Server implements AutoCloseable {
             ServerAdministration administration,
             DoorSecurity security) {
         try {
-            return new RedisPort(
-                            configuration,
-                            node,
-                            administration,
-                            security,
-                            Build.current().version())
-                    .open();
+            return new RedisPort(configuration, node, administration, security).open();
         } catch (IOException failed) {
             throw new CommandFailed(
                     ExitCode.PORT_IN_USE,

@@ -316,6 +316,8 @@ public record StatusReport(
     /// Everything by name: texts, numbers, booleans, and maps and lists of those.
     SequencedMap<String, Object> values() {
         var values = identity();
+        values.put("version", Build.current().version());
+        values.put("commit", Build.current().commit());
         values.put("members", cluster().members());
         values.putAll(sites.values());
         values.put("upgrade", upgrade());

@@ -189,6 +189,7 @@ public final class StatusText {
                             ? "1 replica that was forgotten"
                             : count(retired) + " replicas that were forgotten");
         }
+        facts.put("version", Build.current().toString());
         if (!replica.upgrade().members().isEmpty()) {
             facts.put("upgrade", upgradeText());
         }

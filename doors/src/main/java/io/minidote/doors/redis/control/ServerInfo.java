@@ -137,6 +137,7 @@ final class ServerInfo {
                 lines.put("redis_version", CommandTable.REDIS_VERSION);
                 lines.put("redis_mode", door.options().cluster() ? "cluster" : "standalone");
                 lines.put("minidote_version", door.options().version());
+                lines.put("minidote_commit", door.options().commit());
                 lines.put(
                         "os", System.getProperty("os.name") + " " + System.getProperty("os.arch"));
                 lines.put("arch_bits", "64");

@@ -22,6 +22,7 @@ import java.util.function.LongSupplier;
 ///   answers wait for it
 /// @param shutdownTimeout how long `RedisDoor#close` waits for what is in flight
 /// @param version Minidote's own
+/// @param commit the commit of its build
 /// @param deleteWins `redis.delete-wins`: the keys whose deletion wins over concurrent updates
 /// @param scripts what scripts may take
 /// @param password `redis.password`: that of the user `default`, if it needs one
@@ -40,6 +41,7 @@ public record RedisDoorOptions(
         Limits limits,
         ScriptOptions scripts,
         String version,
+        String commit,
         List<KeyPrefix> deleteWins,
         Optional<Bytes> password,
         long memory,
@@ -80,7 +82,8 @@ public record RedisDoorOptions(
                 Duration.ofSeconds(5),
                 Limits.DEFAULT,
                 ScriptOptions.USUAL,
-                "0.1.0",
+                "unknown",
+                "unknown",
                 List.of(),
                 Optional.empty(),
                 Long.MAX_VALUE,
@@ -120,8 +123,11 @@ public record RedisDoorOptions(
         return with(copy -> copy.scripts = scripts);
     }
 
-    public RedisDoorOptions withVersion(String version) {
-        return with(copy -> copy.version = version);
+    public RedisDoorOptions withBuild(String version, String commit) {
+        return with(copy -> {
+            copy.version = version;
+            copy.commit = commit;
+        });
     }
 
     public RedisDoorOptions withDeleteWins(List<KeyPrefix> deleteWins) {
@@ -166,6 +172,7 @@ public record RedisDoorOptions(
         private Limits limits = limits();
         private ScriptOptions scripts = scripts();
         private String version = version();
+        private String commit = commit();
         private List<KeyPrefix> deleteWins = deleteWins();
         private Optional<Bytes> password = password();
         private long memory = memory();
@@ -185,6 +192,7 @@ public record RedisDoorOptions(
                     limits,
                     scripts,
                     version,
+                    commit,
                     deleteWins,
                     password,
                     memory,
