@@ -3,11 +3,10 @@ package io.minidote.node.report;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.JarURLConnection;
-import java.util.Objects;
 import java.util.Properties;
 
 /// The version and commit of Minidote, from the jar of the node. Each is `unknown` if the jar lacks
-/// it.
+/// it. `./minidote` overrides the commit by the property `minidote.commit`.
 ///
 /// @param commit as `deploy/commit` prints it, such as `1a2b3c4d` or `1a2b3c4d-dirty`
 public record Build(String version, String commit) {
@@ -40,7 +39,7 @@ public record Build(String version, String commit) {
                 var commit = manifest == null ? null : manifest.getValue("Minidote-Commit");
                 return new Build(
                         coordinates.getProperty("version", UNKNOWN),
-                        Objects.requireNonNullElse(commit, UNKNOWN));
+                        System.getProperty("minidote.commit", commit == null ? UNKNOWN : commit));
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + resource, e);
