@@ -445,10 +445,15 @@
                                         </and>
                                     </condition>
                                     <sequential if:set="jar.incomplete">
-                                        <!-- The jar keeps its time, so that a new commit alone recompiles no other module. -->
+                                        <!-- The jar keeps its time and size, so that a new commit alone recompiles no other module.
+                                             For that its manifest is not compressed, and a comment takes the place of "-dirty". -->
+                                        <condition property="jar.padding" value="" else="......">
+                                            <contains string="${minidote.commit}" substring="-dirty"/>
+                                        </condition>
                                         <property name="jar.copy" location="${project.build.directory}/jar.new"/>
                                         <copy file="${minidote.jar}" tofile="${jar.copy}" overwrite="true"/>
-                                        <jar destfile="${jar.copy}" update="true" modificationtime="${minidote.entry-time}">
+                                        <jar destfile="${jar.copy}" update="true" modificationtime="${minidote.entry-time}"
+                                             compress="false" keepcompression="true" comment="${jar.padding}">
                                             <fileset dir="${project.build.outputDirectory}" includes="module-info.class"/>
                                             <manifest>
                                                 <attribute name="Minidote-Commit" value="${minidote.commit}"/>
