@@ -139,14 +139,14 @@ public record RecursiveResetMap(Fields fields)
             }
         }
 
-        /// The named fields whose strings or times to live are changed.
+        /// The named fields whose strings or times to live are changed. A [Clear] gives none,
+        /// because its names may not fit into the memory together.
         default List<Bytes> strings() {
             return switch (this) {
                 case Update(var effect) ->
                         isAboutString(effect.field()) ? List.of(effect.field().key()) : List.of();
                 case Assign(var all) -> names(all, _ -> true);
-                case Clear(var resets) -> names(resets, RecursiveResetMap::isAboutString);
-                case ClearWithLives(var resets) -> names(resets, RecursiveResetMap::isAboutString);
+                case Clear _, ClearWithLives _ -> List.of();
                 case Remove(var resets) -> names(resets, RecursiveResetMap::isAboutString);
             };
         }

@@ -321,6 +321,21 @@ class HidingResetTest {
         assertThat(history.hidden(0)).isEqualTo(2 * MANY);
     }
 
+    /// Otherwise each reset of a few members would pass the traces of all earlier ones.
+    @Test
+    void aSmallResetLeavesTheTracesInTheTree() {
+        var history = new History<>(SCORES);
+        history.fill(0, 0);
+        history.reset(0);
+        history.fill(0, MANY);
+        var removal = SCORES.removal.apply(history.states.getFirst());
+        history.update(0, removal, removal);
+        history.update(0, SCORES.increment.apply(1), SCORES.increment.apply(1));
+        history.reset(0);
+        history.check(0, "at the end");
+        assertThat(history.hidden(0)).isEqualTo(MANY - 1);
+    }
+
     @Test
     void theEffectHasNoObjectForEachMember() {
         var history = new History<>(SCORES);

@@ -87,9 +87,10 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
         return List.copyOf(all.values());
     }
 
-    /// Whether a reset with such an effect must be a [HidingReset].
+    /// Whether a reset with such an effect must be a [HidingReset]. That passes all traces in the
+    /// tree, so a small reset of a sparse map is none.
     public boolean hides(List<?> named) {
-        return !map.hidden.isEmpty()
+        return !map.hidden.isEmpty() && !map.isSparse()
                 || named instanceof NamedEntries<?, ?, ?>
                 || named.size() > FEW
                 || HiddenTraces.areMany(named.size(), map.tree().size());
