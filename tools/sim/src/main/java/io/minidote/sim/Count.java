@@ -109,6 +109,7 @@ public enum Count {
     NO_ROOM,
     OUT_OF_MEMORY,
     EVICTED,
+    TRACES_HIDDEN,
     WRITES_HELD,
     ANSWER_LOST,
     STRONG_DECIDED,

@@ -405,6 +405,8 @@ final class NodeDisk {
 
     /// A small segment is often full, and the replica then drops frames. Those cross again.
     static int segmentBytes(Run run) {
-        return run.is(Setup.Kind.ONLY_SITES) ? 256 << 10 : SEGMENT_BYTES;
+        return run.is(Setup.Kind.ONLY_SITES) || run.setup.hasLargeKeys()
+                ? 256 << 10
+                : SEGMENT_BYTES;
     }
 }

@@ -66,6 +66,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     /// [Kind#ONLY_RESTARTS].
     static final long SITES_FROM = 21_000_000;
 
+    /// This and the next million seeds have [LargeKeyChanges], and the room for them.
+    static final long LARGE_KEYS_FROM = 22_000_000;
+
     /// Number of seeds of which one has nodes of two releases.
     private static final int MIXED_EVERY = 5;
 
@@ -165,8 +168,10 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                                 || isIn(seed, SLOW_AND_STRONG_FROM)
                                 || isIn(seed, DOCUMENTS_AND_STRONG_FROM));
         var isOnlySlow = isSlow && seed % 2 == 0;
+        var isLarge = isIn(seed, LARGE_KEYS_FROM);
         var isCache =
                 isHonest
+                        && !isLarge
                         && !isStrong
                         && !isSlow
                         && (seed - PACED_FROM) % CACHE_EVERY == CACHE_EVERY - 1;
@@ -177,6 +182,7 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                     case SLOW_LINKS -> isSlow;
                     case UNRELIABLE_LINKS, DAMAGED_MESSAGES -> !isSlow;
                     case EVICTION -> isCache;
+                    case MEMORY_LIMIT -> !isLarge;
                     case DOCUMENTS -> isIn(seed, DOCUMENTS_FROM);
                     case MIXED_RELEASES -> seed % MIXED_EVERY == 0 && !isStrong && !isOnlySlow;
                     case PACED_PUSHES -> seed >= PACED_FROM && seed % 3 == 0;
@@ -203,6 +209,10 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
 
     boolean has(Feature feature) {
         return features.contains(feature);
+    }
+
+    boolean hasLargeKeys() {
+        return isIn(seed, LARGE_KEYS_FROM);
     }
 
     Groups.Engine engine() {

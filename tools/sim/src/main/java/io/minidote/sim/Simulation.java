@@ -3,6 +3,7 @@ package io.minidote.sim;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
+import io.minidote.replica.Intent;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
 import io.minidote.sim.checker.Event;
@@ -81,11 +82,7 @@ public final class Simulation {
                         chance.split(),
                         new DriftingClock(run.agenda, 0, Duration.ZERO),
                         run.has(Feature.DOCUMENTS),
-                        run.has(Feature.DOCUMENT_CONFLICTS)
-                                ? new BoardChanges(
-                                                Feature.DOCUMENT_CONFLICTS.chance(options.seed()))
-                                        ::before
-                                : UnaryOperator.identity());
+                        furtherChanges());
         var clients = chance.between(options.replicas(), 2L * options.replicas());
         for (var client = 1; client <= clients; client++) {
             sessions.add(new Session(client, nodes, workload, run, chance.split()));
@@ -132,6 +129,15 @@ public final class Simulation {
         for (var node : nodes) {
             run.agenda.in(chance.between(0, 300_000), node::start);
         }
+    }
+
+    private UnaryOperator<Intent> furtherChanges() {
+        if (run.setup.hasLargeKeys()) {
+            return new LargeKeyChanges(run.tally, new Chance(options.seed() + 11).split())::before;
+        }
+        return run.has(Feature.DOCUMENT_CONFLICTS)
+                ? new BoardChanges(Feature.DOCUMENT_CONFLICTS.chance(options.seed()))::before
+                : UnaryOperator.identity();
     }
 
     /// Runs the real replica with all checkers.

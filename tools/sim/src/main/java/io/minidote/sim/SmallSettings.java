@@ -21,13 +21,14 @@ final class SmallSettings {
 
     private SmallSettings() {}
 
-    private static ExchangeLimits limits(long waitingBytes) {
+    private static ExchangeLimits limits(Run run) {
+        var transaction = run.setup.hasLargeKeys() ? 65_536 : 2_048;
         return new ExchangeLimits(
-                2_048,
-                2_048,
-                waitingBytes,
+                transaction,
+                transaction,
+                run.is(Setup.Kind.ONLY_SITES) || run.setup.hasLargeKeys() ? 100_000 : 6_000,
                 4_096,
-                4_096,
+                2L * transaction,
                 1_024,
                 2,
                 Duration.ofMillis(30),
@@ -41,7 +42,7 @@ final class SmallSettings {
                 Seeds.NONE,
                 node.startedOver(),
                 freshCluster,
-                limits(node.run().is(Setup.Kind.ONLY_SITES) ? 100_000 : 6_000),
+                limits(node.run()),
                 Duration.ofSeconds(60),
                 5,
                 5,

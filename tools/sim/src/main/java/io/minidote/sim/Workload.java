@@ -61,7 +61,7 @@ final class Workload {
     private final DriftingClock clock;
     private final List<Mark> recent = new ArrayList<>();
     private final boolean hasDocuments;
-    private final UnaryOperator<Intent> withBoard;
+    private final UnaryOperator<Intent> withFurther;
     private int items;
     private int marks;
     private int contested;
@@ -72,8 +72,8 @@ final class Workload {
             Chance chance,
             DriftingClock clock,
             boolean hasDocuments,
-            UnaryOperator<Intent> withBoard) {
-        this.withBoard = withBoard;
+            UnaryOperator<Intent> withFurther) {
+        this.withFurther = withFurther;
         this.hasDocuments = hasDocuments;
         this.chance = chance;
         this.clock = clock;
@@ -102,7 +102,7 @@ final class Workload {
 
     /// A transaction with a few changes that leaves these marks, and sometimes publishes a message.
     Intent intent(List<Mark> marks) {
-        var changes = withBoard.apply(changes(marks));
+        var changes = withFurther.apply(changes(marks));
         return marks.isEmpty() || chance.percent(60) ? changes : telling(marks, changes);
     }
 

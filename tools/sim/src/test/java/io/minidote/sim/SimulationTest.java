@@ -54,6 +54,13 @@ class SimulationTest {
         var tally = new Tally();
         results.forEach(result -> tally.add(result.tally()));
 
+        // These runs are slow, so they end with the first one that hides traces.
+        for (var i = 9; i < 40 && tally.of(Count.TRACES_HIDDEN) == 0; i++) {
+            var result = Simulation.run(SimulationOptions.of(Setup.LARGE_KEYS_FROM + i));
+            assertThat(result.failure()).as(result.report()).isEmpty();
+            tally.add(result.tally());
+        }
+
         // A change of the replicas changes each run, so a remembered seed may lose its rare event.
         for (var seed = 2_000L; seed < 2_000 + SPARE_SEEDS && !tally.zeros().isEmpty(); seed++) {
             var result = Simulation.run(SimulationOptions.of(seed));
