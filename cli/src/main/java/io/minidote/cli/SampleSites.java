@@ -20,6 +20,9 @@ import java.util.stream.IntStream;
 final class SampleSites implements AutoCloseable {
     static final int SIZE = 3;
 
+    /// Each member fills up to three segments in advance, and a temporary folder may be small.
+    private static final String SEGMENT_BYTES = Integer.toString(8 << 20);
+
     private final SlowLinks lines = new SlowLinks(Duration.ofMillis(15));
     private final List<Integer> ports = FreePorts.find(SIZE);
     private final List<Integer> distantPorts = new ArrayList<>();
@@ -44,6 +47,7 @@ final class SampleSites implements AutoCloseable {
         args.addAll(List.of(Setting.REDIS_PORT.flag(), "0", Setting.HTTP_PORT.flag(), "0"));
         args.addAll(List.of(Setting.NODE_NAME.flag(), "n" + member, Setting.NODES.flag(), nodes));
         args.addAll(List.of(Setting.PEER_PORT.flag(), ports.get(member).toString()));
+        args.addAll(List.of(Setting.LOG_SEGMENT_BYTES.flag(), SEGMENT_BYTES));
         var serve = Serve.parse(args.toArray(String[]::new)).orElseThrow();
         running.add(Server.open(serve.configuration(folder, Map.of())));
         return running.getLast();

@@ -34,14 +34,23 @@ class JvmOptionsTest {
                         bin/minidote prepare-start && bin/minidote serve
                         """);
         assertThat(Files.readAllLines(folder.resolve("calls")))
-                .hasSize(2)
+                .satisfiesExactly(
+                        call -> assertThat(call).contains("-XX:AOTMode=record", "rehearse"),
+                        call -> assertThat(call).contains("-XX:AOTMode=create", "-XX:AOTCache="),
+                        call -> assertThat(call).contains("-XX:AOTCache=", "serve"))
                 .allSatisfy(call ->
                         assertThat(call)
                                 .contains(
-                                        "-XX:AOTCache",
                                         "-XX:-AOTAdapterCaching",
                                         "-XX:-AOTStubCaching",
                                         "-XX:MaxNewSize=128m"));
+    }
+
+    @Test
+    void failedPreparationLeavesOnlyItsLog() throws Exception {
+        var failing = "echo 'touch lib/start-25.aot.new lib/start-25.aot.config; exit 1'";
+        var commands = " >>java/bin/java; ! bin/minidote prepare-start >said 2>&1 && ls lib/start*";
+        assertThat(arguments("25", failing + commands)).isEqualTo("lib/start-25.aot.log");
     }
 
     @ParameterizedTest
@@ -97,7 +106,7 @@ class JvmOptionsTest {
     void startCacheAndToolsKeepCompressedReferencesOnALargeMachine() throws Exception {
         var large = "MINIDOTE_JAVA_OPTS=-XX:MaxRAM=128g bin/minidote ";
         assertThat(arguments("25", large + "status")).contains("-XX:MaxRAMPercentage=23 ");
-        var recording = "echo 'echo \"$@\" >lib/start-25.aot.new' >>java/bin/java; ";
+        var recording = "echo 'echo \"$@\" >>lib/start-25.aot.new' >>java/bin/java; ";
         assertThat(arguments("25", recording + large + "prepare-start; cat lib/start-25.aot"))
                 .contains("-XX:MaxRAMPercentage=23 ");
     }
@@ -105,7 +114,7 @@ class JvmOptionsTest {
     /// A rehearsal with the first compiler alone would mark all code as finished.
     @Test
     void profilesAreRecordedAndUsedOnlyForTheOptimisingCompilerOfANode() throws Exception {
-        var recording = "echo 'echo \"$@\" >lib/start-25.aot.new' >>java/bin/java; ";
+        var recording = "echo 'echo \"$@\" >>lib/start-25.aot.new' >>java/bin/java; ";
         var prepare = " bin/minidote prepare-start; cat lib/start-25.aot";
         var optimising = "MINIDOTE_JAVA_OPTS=";
         var unoptimised = "MINIDOTE_JAVA_OPTS=-XX:TieredStopAtLevel=1";
