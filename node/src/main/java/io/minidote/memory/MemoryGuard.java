@@ -330,6 +330,11 @@ public final class MemoryGuard {
         return isPaused && !hasReader() && collections < COLLECTIONS;
     }
 
+    /// Whether the data may not grow, because the process has no room.
+    public synchronized boolean isFull() {
+        return isFull;
+    }
+
     /// Whether the updates of clients wait.
     public boolean isPaused() {
         return isPaused;

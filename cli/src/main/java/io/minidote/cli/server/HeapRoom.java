@@ -103,6 +103,7 @@ final class HeapRoom {
 
     private boolean isBusy;
     private boolean isLoading;
+    private boolean isFull;
     private long weight;
 
     private long markings = -1;
@@ -155,6 +156,12 @@ final class HeapRoom {
     /// While a node reads its data, nearly all old objects stay alive.
     void setLoading(boolean isLoading) {
         this.isLoading = isLoading;
+    }
+
+    /// A full node seems idle, because it refuses writes. Only a collection shows that it has room
+    /// again, as it may when clients have left.
+    void setFull(boolean isFull) {
+        this.isFull = isFull;
     }
 
     /// Notes the weight of the node's data.
@@ -239,7 +246,8 @@ final class HeapRoom {
 
     private void spaceIdleCollections() {
         var interval = heap.idleIntervalMillis() * (1 + heap.content() / CONTENT_PER_INTERVAL);
-        heap.collectAfter(idleness.millis(lookedAt) > IDLE_COLLECTIONS * interval ? 0 : interval);
+        var isOver = !isFull && idleness.millis(lookedAt) > IDLE_COLLECTIONS * interval;
+        heap.collectAfter(isOver ? 0 : interval);
     }
 
     /// Chooses the young generation, and returns the allocated bytes that need room.

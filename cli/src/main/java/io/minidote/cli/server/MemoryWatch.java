@@ -202,6 +202,7 @@ final class MemoryWatch {
             if (now >= nextLook) {
                 var known = served;
                 room.setLoading(known == null || known.isLoading().getAsBoolean());
+                room.setFull(known != null && known.guard().isFull());
                 room.setWeight(known == null ? 0 : known.weight().getAsLong());
                 room.look(
                         threads.getTotalThreadAllocatedBytes()

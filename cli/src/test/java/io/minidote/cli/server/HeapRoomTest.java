@@ -299,6 +299,16 @@ class HeapRoomTest {
     }
 
     @Test
+    void periodicCollectionsGoOnWhileTheNodeIsFull() throws InterruptedException {
+        room.setFull(true);
+        look(10 * MINUTE, CALM);
+        assertThat(heap.periodMillis).isEqualTo(20_000);
+        room.setFull(false);
+        look(1, CALM);
+        assertThat(heap.periodMillis).isZero();
+    }
+
+    @Test
     void idleHeapThatCannotShrinkIsTriedEverMoreRarely() throws InterruptedException {
         heap.isFixed = true;
         heap.size = 500 * MIB;
