@@ -32,7 +32,8 @@ class NodeProcessTest {
                         "-XX:MaxRAM=",
                         "-XX:TieredStopAtLevel=",
                         "-XX:MaxDirectMemorySize=",
-                        "-XX:AOTCacheOutput=");
+                        "-XX:AOTConfiguration=",
+                        "-XX:AOTMode=");
         assertThat(NodeProcess.isHandedOn("-XX:-AOTReplayTraining")).isFalse();
     }
 }
