@@ -93,7 +93,8 @@ class PeerAddressesTest extends ClusterScenario {
         Nodes.awaitServing(open("b", second, second, first));
         nodes.remove("b").close();
 
-        var b = open("b", second, closed, first);
+        // At its former port, a's next attempt could reach it before a learns the wrong address.
+        var b = open("b", place(), closed, first);
         awaitStatus(a, "b is running, but this node cannot connect to it at " + closed);
         awaitStatus(b, "a is running, but does not connect to this node at " + closed);
 
