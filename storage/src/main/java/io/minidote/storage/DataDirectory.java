@@ -11,6 +11,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 
 /// The data directory of one node, locked by this process: its identity, its log, its snapshots,
 /// and the archived data of earlier replicas.
@@ -31,8 +32,9 @@ public final class DataDirectory implements Closeable {
         MOVED
     }
 
-    /// The file by which an operator holds the format level.
-    public static final String HOLD = "hold-level";
+    /// The file `hold-level`, also as people mistype it, or as editors and scripts with CRLF name
+    /// it.
+    private static final Pattern HOLD = Pattern.compile("(?i)[.]?hold[-_. ]?level([.]txt)?\\s*");
 
     private final Path folder;
     private final DirectoryLock lock;
@@ -95,6 +97,11 @@ public final class DataDirectory implements Closeable {
         }
     }
 
+    /// Whether an operator holds the format level by a file with this name.
+    public static boolean isHold(String name) {
+        return HOLD.matcher(name).matches();
+    }
+
     /// Whether a node is running on the directory. Changes nothing.
     public static boolean isInUse(Path folder) throws IOException {
         return DirectoryLock.isTaken(folder);
@@ -122,7 +129,7 @@ public final class DataDirectory implements Closeable {
         }
         names.remove(DirectoryLock.FILE);
         names.remove(Succession.NEW_IDENTITY);
-        names.remove(HOLD);
+        names.removeIf(DataDirectory::isHold);
         names.remove("lost+found");
         if (!names.isEmpty()) {
             throw new UnusableDirectory(

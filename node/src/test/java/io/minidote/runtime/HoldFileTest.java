@@ -1,0 +1,63 @@
+package io.minidote.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.minidote.api.Minidote;
+import io.minidote.node.Administration.Answer;
+import io.minidote.node.Configuration;
+import io.minidote.node.Setting;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(180)
+class HoldFileTest {
+
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    @TempDir private Path folder;
+
+    private Minidote open() throws Exception {
+        var db = Minidote.open(Configuration.defaults().with(Setting.DATA_DIR, folder));
+        db.awaitServing(PATIENCE);
+        return db;
+    }
+
+    private static String ask(Minidote db, String... words) {
+        var answer = new CompletableFuture<Answer>();
+        db.node().administration().run(List.of(words), answer::complete);
+        return answer.join().toString();
+    }
+
+    /// A file that is overlooked would close the way back for good.
+    @ParameterizedTest
+    @ValueSource(strings = {"hold-level", "Hold_Level.txt", "hold-level\r"})
+    void eachSpellingHoldsTheLevelUntilItIsReleased(String name) throws Exception {
+        var file = Files.writeString(folder.resolve(name), "no");
+        try (var db = open()) {
+            await().atMost(PATIENCE).until(() -> Files.notExists(file));
+            assertThat(ask(db, "status", "--json")).contains("\"held\":true");
+            assertThat(ask(db, "release-level")).contains("not held");
+        }
+        try (var db = open()) {
+            assertThat(ask(db, "status", "--json")).contains("\"held\":false");
+        }
+    }
+
+    @Test
+    void noSpellingIsLeftToUndoARelease() throws Exception {
+        var one = Files.createFile(folder.resolve("hold-level"));
+        var other = Files.createFile(folder.resolve("holdlevel"));
+        try (var _ = open()) {
+            await().atMost(PATIENCE).until(() -> Files.notExists(one) && Files.notExists(other));
+        }
+    }
+}
