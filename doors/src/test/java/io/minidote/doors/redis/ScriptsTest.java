@@ -67,6 +67,32 @@ class ScriptsTest {
         }
     }
 
+    /// Redis drops such a flag without a word.
+    @Test
+    void aFlagUnderANameIsRefused() throws Exception {
+        try (var door = open(Replicas.running("a").node("a"));
+                var client = new RespClient(door.address())) {
+            for (var flags : List.of("{['no-writes'] = true}", "{'allow-oom', a = 'no-writes'}")) {
+                var code =
+                        "#!lua name=l\nredis.register_function{function_name = 'f', callback = function() end, flags = %s}"
+                                .formatted(flags);
+                assertThat(client.ask("FUNCTION", "LOAD", code)).contains("-ERR", "must be a list");
+            }
+        }
+    }
+
+    @Test
+    void aNumberAsADescriptionIsWrittenAsInLua() throws Exception {
+        try (var door = open(Replicas.running("a").node("a"));
+                var client = new RespClient(door.address())) {
+            client.ask(
+                    "FUNCTION",
+                    "LOAD",
+                    "#!lua name=l\nredis.register_function{function_name = 'f', callback = function() end, description = 5}");
+            assertThat(client.ask("FUNCTION", "LIST")).contains("\"5\"");
+        }
+    }
+
     private static Bytes[] words(String first, Bytes last) {
         return Stream.concat(Stream.of(first.split(" ")).map(Bytes::of), Stream.of(last))
                 .toArray(Bytes[]::new);

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.script;
 
+import io.minidote.doors.redis.protocol.Doubles;
 import io.minidote.lua.Arguments;
 import io.minidote.lua.LuaError;
 import io.minidote.lua.LuaFunction;
@@ -116,6 +117,8 @@ final class FunctionRegistry {
         }
         var flags = new ArrayList<String>();
         if (table.get("flags") instanceof LuaTable given) {
+            given.forEach((key, _) ->
+                    expect(key instanceof Number, "flags must be a list, such as {'no-writes'}"));
             for (var at = 1; given.get(at) != Nil.NIL; at++) {
                 var flag = given.get(at).toString();
                 if (!FLAGS.contains(flag)) {
@@ -129,7 +132,9 @@ final class FunctionRegistry {
                 name.toString(),
                 callback,
                 List.copyOf(flags),
-                description == Nil.NIL ? "" : description.toString());
+                description instanceof Double number
+                        ? Doubles.text(number)
+                        : description == Nil.NIL ? "" : description.toString());
     }
 
     private void check(Arguments arguments, Object key, Object value) {
