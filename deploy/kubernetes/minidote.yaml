@@ -10,8 +10,8 @@
 #
 #     bash deploy/kubernetes/rollout.sh minidote
 #
-# Each pod mounts only its own key. Such mounts do not follow the secret: restart the pods after changing it. Add the
-# certificate of a further replica before scaling up.
+# Each pod mounts only its own key. Such mounts do not follow the secret: after changing it, run `kubectl rollout restart
+# statefulset/minidote`, and then rollout.sh. Add the certificate of a further replica before scaling up.
 #
 # To remove the last replica; Kubernetes starts its pod once more after it has left:
 #

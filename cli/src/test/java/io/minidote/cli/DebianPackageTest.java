@@ -126,6 +126,12 @@ class DebianPackageTest {
                         .split(" "));
     }
 
+    /// Installs a package with the option of dpkg that docs/upgrading.md has for a rollback.
+    private void rollBack(String file) throws Exception {
+        var command = InstallingPageTest.blocks("upgrading", "### The Debian package").get(1);
+        dpkg(command.replaceAll("(?s).*Dpkg::Options::=(\\S+).*", "$1"), "--install", file);
+    }
+
     /// Runs dpkg on the folder. It fails at a question.
     private String dpkg(String... words) throws Exception {
         var command =
@@ -182,8 +188,10 @@ class DebianPackageTest {
                 .contains("-XX:MaxGCPauseMillis=77")
                 .doesNotContain("-XX:MaxGCPauseMillis=100");
 
-        dpkg("--install", former);
+        rollBack(former);
         assertThat(config).hasContent("edited");
+        assertThat(options)
+                .hasSameTextualContentAs(SCRIPTS.resolve("former/" + release + ".options"));
     }
 
     @ParameterizedTest
@@ -206,7 +214,7 @@ class DebianPackageTest {
                     .noneMatch(option -> option.matches(".*(TrimNative|InlineSmallCode).*"));
         }
 
-        dpkg("--install", former);
+        rollBack(former);
         assertThat(options).hasBinaryContent(edited.getBytes(StandardCharsets.UTF_8));
         dpkg("--purge", "minidote");
         assertThat(options).doesNotExist();
@@ -223,6 +231,14 @@ class DebianPackageTest {
         assertThat(launch())
                 .contains("-Dnew", "-XX:+UseZGC")
                 .doesNotContain("-XX:MaxGCPauseMillis=77");
+    }
+
+    /// A rollback needs the earlier image under a tag that the next build leaves alone.
+    @Test
+    void anImageIsAlsoTaggedWithTheVersionOfItsPackage() throws Exception {
+        var command = "CONTAINER_ENGINE=echo \"$DEPLOY/container/build\" " + build("0.7.0~rc1", "");
+        assertThat(new Shell(folder).run(command))
+                .contains("--tag minidote ", "--tag minidote:0.7.0-rc1 ");
     }
 
     @Test

@@ -94,7 +94,7 @@ final class MemoryWatch {
         if (plan.total() > 0) {
             if (!heap.get().showsWaste()) {
                 LOG.warn(
-                        "large values may fill the heap unnoticed: add -XX:NewSize=16m to conf/jvm.options");
+                        "large values may fill the heap unnoticed: add -XX:NewSize=16m to the options of the JVM");
             }
             if (plan.total() < MemoryPlan.LEAST_TOTAL) {
                 LOG.warn(
