@@ -18,7 +18,8 @@ module io.minidote.doors {
 
     exports io.minidote.doors.heap to
             io.minidote.cli,
-            io.minidote.http;
+            io.minidote.http,
+            io.minidote.search;
     exports io.minidote.doors.redis;
     exports io.minidote.doors.redis.backup to
             io.minidote.migration;

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -44,6 +45,7 @@ public final class MemoryBudget {
     private volatile @Nullable Supplier<Headroom> meter;
     private volatile @Nullable Headroom latest;
     private volatile @Nullable LongPredicate trial;
+    private volatile Supplier<@Nullable Consumer<Runnable>> postponement = () -> null;
 
     /// @param largestHeap the JVM's limit
     /// @param used measures the used heap, with its garbage
@@ -83,6 +85,11 @@ public final class MemoryBudget {
     /// @param wait returns whether a snapshot has ended
     public void awaitSnapshotsWith(BooleanSupplier wait) {
         snapshotEnd = wait;
+    }
+
+    /// Lets [#fits] postpone the request that runs on the calling thread, as [#tryReserve] does.
+    public void postponeWith(Supplier<@Nullable Consumer<Runnable>> ofThisThread) {
+        postponement = ofThisThread;
     }
 
     /// Sets the measurement of the process, which a merge takes before each step.
@@ -142,16 +149,16 @@ public final class MemoryBudget {
     public boolean fits(Claim claim, long bytes) {
         var known = latest;
         var isAmple = claim == Claim.MERGE && known != null && bytes <= free(claim, known) - AMPLE;
-        return isAmple || bytes <= room(claim, bytes, true);
+        return isAmple || bytes <= room(claim, bytes, postponement.get());
     }
 
     /// Promises bytes to a request until their [#release], if they fit beside all other promises.
     ///
-    /// @param mayWait whether the thread may wait for a collection of the whole heap
-    public boolean tryReserve(long bytes, boolean mayWait) {
+    /// @param later gets the collection of the whole heap, if that may help; null to wait for it
+    public boolean tryReserve(long bytes, @Nullable Consumer<Runnable> later) {
         while (true) {
             var needed = reserved() + bytes;
-            if (needed > room(Claim.REQUEST, needed, mayWait)) {
+            if (needed > room(Claim.REQUEST, needed, later)) {
                 return false;
             }
             synchronized (this) {
@@ -172,7 +179,7 @@ public final class MemoryBudget {
     }
 
     /// After a collection there must be some more room, or each check would collect.
-    private long room(Claim claim, long needed, boolean mayWait) {
+    private long room(Claim claim, long needed, @Nullable Consumer<Runnable> later) {
         var free = free(claim);
         if (needed <= free || claim == Claim.BACKGROUND) {
             return free;
@@ -186,25 +193,25 @@ public final class MemoryBudget {
             return hasRoom.test(needed) ? needed : free - slack;
         }
         // A young collection stops all threads for a moment, whichever of them asks for it.
-        if (!mayWait || claim == Claim.REQUEST && needed <= freeOfSurvivors(claim) - slack) {
+        if (later != null || claim == Claim.REQUEST && needed <= freeOfSurvivors(claim) - slack) {
             youngCollection.run();
             free = freeOfSurvivors(claim) - slack;
-            if (needed <= free || !mayWait) {
+            if (needed <= free) {
                 return free;
             }
         }
-        relieve(claim == Claim.REQUEST ? needed : Long.MAX_VALUE);
+        Runnable relief = () -> relieve(claim == Claim.REQUEST ? needed : Long.MAX_VALUE);
+        if (later != null) {
+            later.accept(relief);
+            return free;
+        }
+        relief.run();
         return freeOfSurvivors(claim) - slack;
-    }
-
-    /// Whether [#relieve] can make room for a request.
-    public boolean mayRelieve(long needed) {
-        return collects() && needed < size - reserve();
     }
 
     /// Frees all garbage, which may take seconds. A modest request also waits for the snapshot in
     /// progress: beside one, a few updates can copy most leaves of a large collection.
-    public void relieve(long needed) {
+    private void relieve(long needed) {
         collect();
         if (needed <= size / 4
                 && needed > freeOfSurvivors(Claim.REQUEST) - reserve() / 2
@@ -227,7 +234,7 @@ public final class MemoryBudget {
     public long roomForRequest(long needed, long taken) {
         return Math.max(
                 size / 8,
-                needed <= size / 8 ? 0 : taken + room(Claim.REQUEST, needed - taken, true));
+                needed <= size / 8 ? 0 : taken + room(Claim.REQUEST, needed - taken, null));
     }
 
     /// @param limit the most that the account may hold

@@ -2,6 +2,7 @@ package io.minidote.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -38,10 +39,10 @@ class ClaimsTest {
 
     @Test
     void twoRequestsAreNotPromisedTheSameBytes() {
-        assertThat(budget.tryReserve(600, true)).isTrue();
-        assertThat(budget.tryReserve(600, true)).isFalse();
+        assertThat(budget.tryReserve(600, null)).isTrue();
+        assertThat(budget.tryReserve(600, null)).isFalse();
         budget.release(600);
-        assertThat(budget.tryReserve(600, true)).isTrue();
+        assertThat(budget.tryReserve(600, null)).isTrue();
     }
 
     @Test
@@ -50,10 +51,13 @@ class ClaimsTest {
             throw new AssertionError("waited");
         });
         garbage = 1_000;
-        assertThat(budget.tryReserve(300, false)).isFalse();
+        var later = new ArrayList<Runnable>();
+        assertThat(budget.tryReserve(300, later::add)).isFalse();
         assertThat(collections).isZero();
-        budget.relieve(300);
-        assertThat(budget.tryReserve(300, false)).isTrue();
+        later.removeFirst().run();
+        assertThat(budget.tryReserve(300, later::add)).isTrue();
+        assertThat(budget.tryReserve(1_600, later::add)).isFalse();
+        assertThat(later).isEmpty();
     }
 
     @Test

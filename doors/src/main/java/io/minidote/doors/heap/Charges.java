@@ -7,7 +7,10 @@ import io.minidote.budget.Price;
 import io.minidote.budget.Reservation;
 import io.minidote.replica.Writing;
 import java.lang.management.ManagementFactory;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +47,7 @@ public final class Charges extends Reservation implements AutoCloseable {
     private final MemoryBudget source = budget;
 
     /// Null if the thread may wait for a collection.
-    private final @Nullable Writing writer;
+    private @Nullable Writing writer;
 
     private int depth;
     private int steps;
@@ -65,6 +68,7 @@ public final class Charges extends Reservation implements AutoCloseable {
 
     /// Makes all doors ask the budget of a server, before the first one opens.
     public static void use(MemoryBudget ofServer) {
+        ofServer.postponeWith(() -> current().postponement());
         budget = ofServer;
     }
 
@@ -112,6 +116,15 @@ public final class Charges extends Reservation implements AutoCloseable {
         } finally {
             CURRENT.set(current);
         }
+    }
+
+    /// Runs a step that can't be undone, and so is not refused. The rest of the request waits for
+    /// collections, because it must not run again.
+    public static <T> T irreversibly(Supplier<T> step) {
+        current().writer = null;
+        var result = new AtomicReference<T>();
+        without(() -> result.set(step.get()));
+        return Objects.requireNonNull(result.get());
     }
 
     public static void report(Price price, long elements, long bytes) {
@@ -194,13 +207,15 @@ public final class Charges extends Reservation implements AutoCloseable {
     }
 
     private void reserve(long bytes) {
-        if (!source.tryReserve(bytes, writer == null)) {
-            if (writer != null && source.mayRelieve(bytes)) {
-                writer.conditions().repeatAfter(() -> source.relieve(bytes));
-            }
+        if (!source.tryReserve(bytes, postponement())) {
             throw new HeapFull();
         }
         reserved += bytes;
+    }
+
+    private @Nullable Consumer<Runnable> postponement() {
+        var writing = writer;
+        return writing == null ? null : relief -> writing.conditions().repeatAfter(relief);
     }
 
     private void release(long bytes) {

@@ -4,6 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
@@ -84,7 +85,8 @@ record PreparedSearches(Node node) implements Fact.Preparation {
     Answer cursor(ReadContext context, Request request) {
         return context instanceof Context prepared
                 ? prepared.replies.apply(request)
-                : SearchReplies.guarded(() -> SearchReplies.cursor(cursor(request, false)));
+                : Charges.irreversibly(() ->
+                        SearchReplies.guarded(() -> SearchReplies.cursor(cursor(request, false))));
     }
 
     /// Null after a deletion.

@@ -2,6 +2,7 @@ package io.minidote.search.redis;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.budget.HeapFull;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.search.query.Page;
@@ -32,6 +33,8 @@ final class SearchReplies {
     static Answer guarded(Supplier<Answer> reply) {
         try {
             return reply.get();
+        } catch (HeapFull full) {
+            throw full; // it ends the whole transaction
         } catch (RuntimeException failed) {
             return failure(failed);
         }
