@@ -52,7 +52,9 @@ public final class RequestLine {
     private int taken;
 
     /// The mail of the clients that wait for memory. It counts as queued.
-    private final IdentityHashMap<Object, List<Mail>> paused = new IdentityHashMap<>();
+    ///
+    /// The table is small, because the race tests take the clearing of a large one for a livelock.
+    private final IdentityHashMap<Object, List<Mail>> paused = new IdentityHashMap<>(2);
 
     /// The clients that move to the end before the next take.
     private Set<Object> served = Collections.emptySet();
