@@ -1,6 +1,5 @@
 package io.minidote.crdt.entries;
 
-import io.minidote.base.ByteTree;
 import io.minidote.base.Iterators;
 import io.minidote.base.LazyList;
 import io.minidote.base.TreeEntry;
