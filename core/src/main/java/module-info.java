@@ -36,7 +36,8 @@ module io.minidote.core {
             io.minidote.http,
             io.minidote.sim;
     exports io.minidote.crdt.entries to
-            io.minidote.doors;
+            io.minidote.doors,
+            io.minidote.sim;
     exports io.minidote.crdt.json to
             io.minidote.doors,
             io.minidote.http,
