@@ -1,7 +1,9 @@
 package io.minidote.http;
 
+import io.minidote.budget.HeapFull;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.UserData;
 import io.minidote.node.Configuration;
@@ -136,8 +138,19 @@ final class ReplicaRequests {
 
     Response update(Call call, Intent intent) {
         return ask(answer -> {
-            replica.update(call.clock(), deadline(call), intent, answer);
+            replica.update(call.clock(), deadline(call), postponable(intent), answer);
             replica.flush();
+        });
+    }
+
+    /// The writer repeats this intent instead of waiting for a collection.
+    static Intent postponable(Intent intent) {
+        return intent.instead(writing -> {
+            try (var _ = Charges.open(writing)) {
+                return intent.on(writing);
+            } catch (HeapFull full) {
+                return new Intent.Outcome.Refused(HeapFull.WHY);
+            }
         });
     }
 

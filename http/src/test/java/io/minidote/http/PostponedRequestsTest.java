@@ -78,7 +78,7 @@ class PostponedRequestsTest {
         }
     }
 
-    /// The core asks for a large reset in this way, and not through the door's reservation.
+    /// The core asks for a large reset in this way, also for an update by HTTP.
     @Test
     void aQuestionOfTheCoreLeavesItsCollectionToAnotherThread() throws Exception {
         var usual = Charges.budget();
@@ -86,12 +86,8 @@ class PostponedRequestsTest {
             ended.release();
             Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(true)));
             Intent asking =
-                    writing -> {
-                        try (var _ = Charges.open(writing)) {
-                            return new Intent.Outcome.Done(
-                                    Charges.budget().fits(Claim.MERGE, HEAP / 2));
-                        }
-                    };
+                    ReplicaRequests.postponable(_ ->
+                            new Intent.Outcome.Done(Charges.budget().fits(Claim.MERGE, HEAP / 2)));
             var response =
                     ReplicaRequests.ask(answer -> {
                         node.replica()
