@@ -11,11 +11,11 @@ public final class Fingerprint {
     /// In characters.
     public static final int LENGTH = 12;
 
-    private final MessageDigest digest;
+    private final MessageDigest digest = sha256();
 
-    public Fingerprint() {
+    public static MessageDigest sha256() {
         try {
-            digest = MessageDigest.getInstance("SHA-256");
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException impossible) {
             throw new IllegalStateException("each JDK has SHA-256", impossible);
         }

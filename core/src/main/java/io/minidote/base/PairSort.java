@@ -56,15 +56,15 @@ final class PairSort {
         if (least == greatest) {
             return new int[0];
         }
-        var shift = Math.max(0, bits(greatest - least) - Math.min(DIGIT, bits(to - from) - 1));
+        var shift =
+                Math.max(
+                        0,
+                        BitCursor.width(greatest - least)
+                                - Math.min(DIGIT, BitCursor.width(to - from) - 1));
         var next = new int[(int) (greatest - least >>> shift) + 1];
         count(from, to, least, shift, next);
         move(from, to, least, shift, next);
         return next;
-    }
-
-    private static int bits(long number) {
-        return Long.SIZE - Long.numberOfLeadingZeros(number);
     }
 
     /// @param starts receives the start of each group

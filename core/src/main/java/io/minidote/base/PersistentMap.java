@@ -30,8 +30,7 @@ public final class PersistentMap<K extends Comparable<K> & Weighed, V extends We
     private static final long LAST_PLACE = 0xFFFF_FFFFL;
 
     /// The map itself and the root of its tree.
-    private static final long EMPTY_WEIGHT =
-            Weighed.object(12) + Weighed.object(20) + Weighed.array(0);
+    static final long EMPTY_WEIGHT = Weighed.object(12) + Weighed.object(20) + Weighed.array(0);
 
     /// What the tree takes for each entry, the inner nodes above it included: 16 bytes and more in
     /// a small map, and in a large one from 15 to 26, now more and now less while it grows.
@@ -66,11 +65,6 @@ public final class PersistentMap<K extends Comparable<K> & Weighed, V extends We
         return ENTRY_WEIGHT + key.weight() + value.weight();
     }
 
-    /// The weight of a map that is not empty, by the weight of its entries.
-    public static long weight(long entryWeight) {
-        return EMPTY_WEIGHT + entryWeight;
-    }
-
     /// Where a key stands in every map that has it.
     public static long place(Weighed key) {
         return Integer.toUnsignedLong(HashTrie.hash(key));
@@ -95,11 +89,6 @@ public final class PersistentMap<K extends Comparable<K> & Weighed, V extends We
         return isEmpty() ? 0 : EMPTY_WEIGHT + entryWeight;
     }
 
-    /// Of the entries alone.
-    public long entryWeight() {
-        return entryWeight;
-    }
-
     public int size() {
         return root.size();
     }
@@ -109,7 +98,7 @@ public final class PersistentMap<K extends Comparable<K> & Weighed, V extends We
     }
 
     public boolean contains(K key) {
-        return contains(root, key);
+        return root.get(key, HashTrie.hash(key), nothing()) != NOTHING;
     }
 
     public V getOrDefault(K key, V absent) {
@@ -141,11 +130,6 @@ public final class PersistentMap<K extends Comparable<K> & Weighed, V extends We
         forEach((key, value) ->
                 count[0] += other.find(key).map(theirs -> theirs.equals(value) ? -1 : 0).orElse(1));
         return count[0];
-    }
-
-    private static <K extends Comparable<K> & Weighed, V extends Weighed> boolean contains(
-            HashTrie.Node<K, V> root, K key) {
-        return root.get(key, HashTrie.hash(key), nothing()) != NOTHING;
     }
 
     private static <K extends Comparable<K> & Weighed, V extends Weighed> Optional<V> find(
@@ -290,10 +274,6 @@ public final class PersistentMap<K extends Comparable<K> & Weighed, V extends We
 
         public int size() {
             return root.size();
-        }
-
-        public boolean contains(K key) {
-            return PersistentMap.contains(root, key);
         }
 
         public V getOrDefault(K key, V absent) {

@@ -37,10 +37,6 @@ public final class TreeCursor extends TreeEntry {
         moveTo(rank + 1);
     }
 
-    public void previous() {
-        moveTo(rank - 1);
-    }
-
     /// Takes constant time within a leaf.
     public void moveTo(int other) {
         index += other - rank;

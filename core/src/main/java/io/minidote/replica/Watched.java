@@ -32,10 +32,7 @@ public sealed interface Watched {
 
         @Override
         public boolean has(Key<?, ?, ?> object) {
-            var length = prefix.length();
-            return object.bucket().equals(bucket)
-                    && object.key().length() >= length
-                    && object.key().slice(0, length).equals(prefix);
+            return object.bucket().equals(bucket) && object.key().startsWith(prefix);
         }
     }
 

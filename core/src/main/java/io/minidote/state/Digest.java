@@ -1,13 +1,14 @@
 package io.minidote.state;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataTypes;
+import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,7 +42,7 @@ public final class Digest {
 
     /// Sums up the hashes of objects, without the metadata that a replica may have dropped.
     public static final class Hasher {
-        private final MessageDigest sha = sha256();
+        private final MessageDigest sha = Fingerprint.sha256();
         private final CausalWriter out = new CausalWriter(1_024);
         private long high;
         private long low;
@@ -81,26 +82,10 @@ public final class Digest {
                 return;
             }
             out.drain();
-            var hash = sha.digest();
-            high += word(hash, 0);
-            low += word(hash, 8);
+            var hash = ByteBuffer.wrap(sha.digest());
+            high += hash.getLong();
+            low += hash.getLong();
             objects++;
-        }
-
-        private static long word(byte[] bytes, int from) {
-            var word = 0L;
-            for (var i = from; i < from + 8; i++) {
-                word = word << 8 | bytes[i] & 0xFF;
-            }
-            return word;
-        }
-
-        private static MessageDigest sha256() {
-            try {
-                return MessageDigest.getInstance("SHA-256");
-            } catch (NoSuchAlgorithmException absent) {
-                throw new IllegalStateException("every Java has SHA-256", absent);
-            }
         }
     }
 }

@@ -9,18 +9,14 @@ public record KeyCount(int keys, int expiring, long dues) implements Weighed {
 
     static final KeyCount NONE = new KeyCount(0, 0, 0);
 
-    private static final KeyCount LASTING = new KeyCount(1, 0, 0);
+    /// One key that does not expire.
+    static final KeyCount LASTING = new KeyCount(1, 0, 0);
 
     /// The beginning of 2025, so that sums stay far from the limits of their 64 bits.
     private static final long ORIGIN = 1_735_689_600_000L;
 
     /// Maximum distance from [#ORIGIN]. A time further away counts as this one.
     private static final long FURTHEST = 1L << 40;
-
-    /// One key that does not expire.
-    static KeyCount lasting() {
-        return LASTING;
-    }
 
     /// One key that expires.
     static KeyCount until(long millis) {

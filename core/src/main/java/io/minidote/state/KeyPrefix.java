@@ -12,10 +12,7 @@ public record KeyPrefix(Bytes bucket, Bytes beginning) {
     private static final String END = "*";
 
     public boolean has(Bytes bucket, Bytes key) {
-        var length = beginning.length();
-        return this.bucket.equals(bucket)
-                && key.length() >= length
-                && key.slice(0, length).equals(beginning);
+        return this.bucket.equals(bucket) && key.startsWith(beginning);
     }
 
     /// Reads a list such as `0/sess:*,3/*`.

@@ -3,7 +3,6 @@ package io.minidote.state;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
-import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
@@ -43,11 +42,6 @@ public record Location(Bytes bucket, Bytes key) {
     /// The string that decides which life counts: see [Expiry].
     public Key<StringValue, StringValue.Operation, StringValue.Effect> string() {
         return new Key<>(bucket, key, StringValue.TYPE);
-    }
-
-    /// The object that remembers winning deletions.
-    public Key<Deletions, Deletions.Operation, Deletions.Operation> deletions() {
-        return new Key<>(bucket, key, Deletions.TYPE);
     }
 
     /// The map, whose fields may expire by themselves.

@@ -120,14 +120,6 @@ public final class Objects implements Weighed {
         return weight;
     }
 
-    /// The weight of an object including its key; 0 if the state is the type's empty one. Objects
-    /// of several types at one key share a small part of it.
-    public static <S extends Crdt<S, O, E>, O, E> long weight(Key<S, O, E> key, S state) {
-        return state.equals(key.type().empty())
-                ? 0
-                : PersistentMap.weight(key.key(), () -> Slot.wholeWeight(state));
-    }
-
     /// An object and its key.
     public record Entry<S extends Crdt<S, O, E>, O, E>(Key<S, O, E> key, S state) {
 

@@ -292,7 +292,7 @@ public final class Slot implements Weighed {
             return KeyCount.NONE;
         }
         return deadline == Long.MAX_VALUE || isOver(time)
-                ? KeyCount.lasting()
+                ? KeyCount.LASTING
                 : KeyCount.until(deadline);
     }
 
@@ -396,10 +396,7 @@ public final class Slot implements Weighed {
     /// The weight of its index entries. These are outside the slot, regardless of its form in
     /// memory.
     long indexWeight() {
-        return indexWeight(indexes());
-    }
-
-    private static long indexWeight(int indexes) {
+        var indexes = indexes();
         return ((indexes & UNSTABLE) == 0 ? 0 : UNSTABLE_WEIGHT)
                 + ((indexes & EXPIRING) == 0 ? 0 : EXPIRING_WEIGHT)
                 + ((indexes & DELETED) == 0 ? 0 : DELETED_WEIGHT)
@@ -408,25 +405,16 @@ public final class Slot implements Weighed {
 
     @Override
     public long weight() {
-        var weight = around(size());
+        var weight = Weighed.object(20) + Weighed.array(8 * size());
         for (var i = 0; i < size(); i++) {
             weight += state(i).weight();
         }
         return weight;
     }
 
-    private static long around(int objects) {
-        return Weighed.object(20) + Weighed.array(8 * objects);
-    }
-
     /// Its weight as objects, with its key and its index entries; 0 if it is empty.
     public long weight(Bytes key) {
         return isEmpty() ? 0 : PersistentMap.weight(key, this) + indexWeight();
-    }
-
-    /// The weight of a slot with one object, and of its index entries.
-    static long wholeWeight(Crdt<?, ?, ?> state) {
-        return around(1) + state.weight() + indexWeight(indexes(state));
     }
 
     /// Passes each object to `action`.

@@ -99,10 +99,6 @@ final class Boxes {
 
     void remove(int number) {
         set(number, null);
-        release(number);
-    }
-
-    private void release(int number) {
         if (freeCount == free.length) {
             free = Arrays.copyOf(free, freeCount * 2);
         }

@@ -195,11 +195,6 @@ final class Places {
         return slots;
     }
 
-    /// Number of places that have a record.
-    int size() {
-        return Arrays.stream(filled).sum() - Arrays.stream(dead).sum();
-    }
-
     /// Visits places in their order.
     interface Visitor {
 

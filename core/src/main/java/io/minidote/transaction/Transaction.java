@@ -34,11 +34,6 @@ public sealed interface Transaction {
         return Sections.ONE;
     }
 
-    /// Whether the earlier release can read it.
-    default boolean isEarlier() {
-        return level() == 0;
-    }
-
     /// The lowest format level that has its effects and sections.
     default int level() {
         return Math.max(

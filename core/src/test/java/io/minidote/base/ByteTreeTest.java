@@ -136,10 +136,10 @@ class ByteTreeTest {
         var at = numbers(3_000).seek(Long.MAX_VALUE, Bytes.EMPTY);
         assertThat(at.hasEntry()).isFalse();
         for (var i = 2_999; i >= 0; i--) {
-            at.previous();
+            at.moveTo(at.rank() - 1);
             assertThat(at.order()).isEqualTo(i);
         }
-        at.previous();
+        at.moveTo(at.rank() - 1);
         assertThat(at.hasEntry()).isFalse();
     }
 

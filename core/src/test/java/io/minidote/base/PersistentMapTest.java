@@ -145,12 +145,17 @@ class PersistentMapTest {
                     .isEqualTo(entries);
             assertThat(each(map.sorted(Comparator.naturalOrder()), Map.Entry::getKey))
                     .isEqualTo(plain.keySet().stream().sorted().toList());
-            assertThat(map.entryWeight())
+            assertThat(map.weight())
                     .isEqualTo(
-                            plain.entrySet().stream()
-                                    .mapToLong(entry ->
-                                            PersistentMap.weight(entry.getKey(), entry.getValue()))
-                                    .sum());
+                            plain.isEmpty()
+                                    ? 0
+                                    : PersistentMap.EMPTY_WEIGHT
+                                            + plain.entrySet().stream()
+                                                    .mapToLong(entry ->
+                                                            PersistentMap.weight(
+                                                                    entry.getKey(),
+                                                                    entry.getValue()))
+                                                    .sum());
             var again = PersistentMap.<Key, Bytes>empty();
             for (var entry : plain.entrySet()) {
                 again = again.with(entry.getKey(), entry.getValue());
@@ -217,7 +222,7 @@ class PersistentMapTest {
                 builder.put(key, value);
                 plain.put(key, value);
             }
-            assertThat(builder.contains(key)).isEqualTo(plain.containsKey(key));
+            assertThat(builder.find(key).isPresent()).isEqualTo(plain.containsKey(key));
             assertThat(builder.isEmpty()).isEqualTo(plain.isEmpty());
             if (random.nextInt(30) == 0) {
                 versions.add(Version.of(builder.build(), plain));

@@ -8,6 +8,7 @@ import io.minidote.base.PersistentMap;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
+import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,10 +55,10 @@ class MembersTest {
                     random.nextInt(9) == 0 ? other -> other.replica().equals(origin) : _ -> true;
             if (random.nextInt(100) < percentAdds) {
                 members = members.change(member, dots -> dots.without(saw).with(dot));
-                model = model.with(member, dot, saw);
+                model = changed(member, dots -> dots.without(saw).with(dot));
             } else {
                 members = members.change(member, dots -> dots.without(saw));
-                model = model.without(member, saw);
+                model = changed(member, dots -> dots.without(saw));
             }
             assertThat(members.entries().get(member.getFirst()))
                     .isEqualTo(model.get(member.getFirst()));
@@ -77,7 +79,7 @@ class MembersTest {
         assertThat(List.copyOf(members.sorted())).isEqualTo(List.copyOf(model.keys()));
         model.forEach((member, dots) -> assertThat(members.entries().get(member)).isEqualTo(dots));
         for (var index = 0; index < model.size(); index += 1 + random.nextInt(9)) {
-            assertThat(members.at(index)).isEqualTo(model.at(index));
+            assertThat(members.at(index)).isEqualTo(model.dots().at(index).getKey());
         }
         var place = PersistentMap.START;
         do {
@@ -85,10 +87,19 @@ class MembersTest {
             var shown = new ArrayList<Bytes>();
             var wanted = new ArrayList<Bytes>();
             var next = members.walk(place, count, shown::add);
-            assertThat(next).isEqualTo(model.walk(place, count, wanted::add));
+            assertThat(next)
+                    .isEqualTo(model.dots().walk(place, count, (key, _) -> wanted.add(key)));
             assertThat(shown).isEqualTo(wanted);
             place = next;
         } while (place != PersistentMap.START);
+    }
+
+    private DotMap<Bytes> changed(List<Bytes> keys, UnaryOperator<DotSet> change) {
+        var changed = model;
+        for (var key : keys) {
+            changed = changed.put(key, change.apply(changed.get(key)));
+        }
+        return changed;
     }
 
     @ParameterizedTest
@@ -134,8 +145,10 @@ class MembersTest {
         Predicate<Dot> saw = other -> other.counter() % 2 == 0;
         assertSame(
                 members.change(many, dots -> dots.without(saw).with(dot)),
-                model.with(many, dot, saw));
-        assertSame(members.change(many, dots -> dots.without(saw)), model.without(many, saw));
+                changed(many, dots -> dots.without(saw).with(dot)));
+        assertSame(
+                members.change(many, dots -> dots.without(saw)),
+                changed(many, dots -> dots.without(saw)));
     }
 
     @Test

@@ -198,7 +198,8 @@ class StrongRulesTest extends StrongScenario {
                         Change.all(
                                 List.of(
                                         new Change<>(
-                                                list.deletions(), Deletions.Operation.DELETE))));
+                                                list.object(Deletions.TYPE),
+                                                Deletions.Operation.DELETE))));
         var _ =
                 b.update(
                         new Change<>(

@@ -17,10 +17,8 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 
 /// A dot store (Almeida, Shoker, Baquero 2018): keys, each with the dots that speak for it.
 ///
@@ -68,41 +66,8 @@ public record DotMap<K extends Comparable<K> & Weighed>(PersistentMap<K, DotSet>
         dots.forEach(action);
     }
 
-    /// The key at an index: see [PersistentMap#at].
-    public K at(int index) {
-        return dots.at(index).getKey();
-    }
-
-    /// Shows keys from a place on: see [PersistentMap#walk].
-    public long walk(long place, int count, Consumer<K> action) {
-        return dots.walk(place, count, (key, _) -> action.accept(key));
-    }
-
     public DotMap<K> with(K key, Dot dot) {
         return put(key, get(key).with(dot));
-    }
-
-    /// Lets `dot` speak for each of `keys` in place of those that `saw` names.
-    public DotMap<K> with(List<K> keys, Dot dot, Predicate<Dot> saw) {
-        return change(keys, set -> set.without(saw).with(dot));
-    }
-
-    /// Silences those dots of `keys` that `saw` names.
-    public DotMap<K> without(List<K> keys, Predicate<Dot> saw) {
-        return change(keys, set -> set.without(saw));
-    }
-
-    /// Many keys at the price of one path through the tree each, not of a new path each.
-    private DotMap<K> change(List<K> keys, UnaryOperator<DotSet> change) {
-        if (keys.size() == 1) {
-            return put(keys.getFirst(), change.apply(get(keys.getFirst())));
-        }
-        var changed = dots.builder();
-        for (var key : keys) {
-            var before = changed.getOrDefault(key, DotSet.EMPTY);
-            replace(changed, key, before, change.apply(before));
-        }
-        return of(changed.build());
     }
 
     /// Replaces the set of `key`; an empty set removes the key.

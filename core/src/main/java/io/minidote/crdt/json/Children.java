@@ -101,12 +101,6 @@ record Children(@Nullable Siblings pieces, @Nullable NameIndex index) implements
         return LeafTree.list(pieces);
     }
 
-    List<JsonNode> nodes(Dot owner) {
-        var nodes = new ArrayList<JsonNode>(count());
-        leaves().forEach(leaf -> nodes.addAll(nodes(leaf, owner)));
-        return nodes;
-    }
-
     static List<JsonNode> nodes(Siblings leaf, Dot owner) {
         return leaf instanceof TextRun run ? run.slice().nodes(owner) : List.of((JsonNode) leaf);
     }
