@@ -70,10 +70,6 @@ public final class SentBounds {
         this.waits = waits;
     }
 
-    SentBounds(VectorClock before, Predicate<ReplicaId> confirms) {
-        this(before, confirms, _ -> false);
-    }
-
     private Peer peer(ReplicaId replica) {
         return peers.computeIfAbsent(replica, _ -> new Peer(neededOfOthers));
     }

@@ -32,8 +32,32 @@ public final class Stability {
     public record Report(
             VectorClock clock, VectorClock floor, HybridTime time, Optional<Contacts> contacts) {
 
+        private static final Report NOTHING =
+                new Report(VectorClock.EMPTY, VectorClock.EMPTY, HybridTime.ZERO);
+
         public Report(VectorClock clock, VectorClock floor, HybridTime time) {
             this(clock, floor, time, Optional.empty());
+        }
+
+        /// Reports may overtake each other, and no value in them ever decreases.
+        private Report and(Report other) {
+            return new Report(
+                    clock.join(other.clock),
+                    floor.join(other.floor),
+                    time.max(other.time),
+                    contacts.filter(newer -> !isAfter(other.contacts, newer)).or(other::contacts));
+        }
+
+        /// The same without the parts that have a later time.
+        private Report upTo(HybridTime horizon) {
+            var isAhead = time.compareTo(horizon) > 0;
+            return isAhead || contacts.isPresent() && contacts.get().time().compareTo(horizon) > 0
+                    ? new Report(clock, floor, isAhead ? HybridTime.ZERO : time, Optional.empty())
+                    : this;
+        }
+
+        private static boolean isAfter(Optional<Contacts> one, Contacts other) {
+            return one.isPresent() && one.get().time().compareTo(other.time()) >= 0;
         }
     }
 
@@ -56,38 +80,8 @@ public final class Stability {
         }
     }
 
-    /// The accepted reports of one replica.
-    private record Counted(
-            VectorClock clock, VectorClock floor, HybridTime time, Optional<Contacts> contacts) {
-        static final Counted NOTHING =
-                new Counted(
-                        VectorClock.EMPTY, VectorClock.EMPTY, HybridTime.ZERO, Optional.empty());
-
-        /// Reports may overtake each other, and no value in them ever decreases.
-        Counted and(Report report) {
-            return new Counted(
-                    clock.join(report.clock()),
-                    floor.join(report.floor()),
-                    time.max(report.time()),
-                    contacts.filter(newer -> !isAfter(report.contacts(), newer))
-                            .or(report::contacts));
-        }
-
-        /// The same without the parts that have a later time.
-        Counted upTo(HybridTime horizon) {
-            var isAhead = time.compareTo(horizon) > 0;
-            return isAhead || contacts.isPresent() && contacts.get().time().compareTo(horizon) > 0
-                    ? new Counted(clock, floor, isAhead ? HybridTime.ZERO : time, Optional.empty())
-                    : this;
-        }
-
-        private static boolean isAfter(Optional<Contacts> one, Contacts other) {
-            return one.isPresent() && one.get().time().compareTo(other.time()) >= 0;
-        }
-    }
-
-    /// The reports that count, by member.
-    private final Map<ReplicaId, Counted> counted = new HashMap<>(); // never iterated
+    /// The reports that count, by member. The accepted reports of each replica, joined.
+    private final Map<ReplicaId, Report> counted = new HashMap<>(); // never iterated
 
     /// The first report of each member that does not count yet. A newer one does not replace it:
     /// otherwise none might ever count.
@@ -142,8 +136,8 @@ public final class Stability {
         return new Report(its.clock(), its.floor(), its.time());
     }
 
-    private Counted of(ReplicaId replica) {
-        return counted.getOrDefault(replica, Counted.NOTHING).upTo(horizon);
+    private Report of(ReplicaId replica) {
+        return counted.getOrDefault(replica, Report.NOTHING).upTo(horizon);
     }
 
     /// The progress of a group, if its counted reports show that it hears no other member.

@@ -138,12 +138,7 @@ public sealed interface Action {
     ///
     /// @param common in the second case the number of this replica's events that the cluster has,
     ///   too
-    record StartOver(String why, OptionalLong common) implements Action {
-
-        public StartOver(String why) {
-            this(why, OptionalLong.empty());
-        }
-    }
+    record StartOver(String why, OptionalLong common) implements Action {}
 
     /// An action about clients that change nodes.
     sealed interface OfFailover extends Action {}

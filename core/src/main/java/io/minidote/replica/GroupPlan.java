@@ -3,7 +3,6 @@ package io.minidote.replica;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.MemberSites;
 import java.util.SortedSet;
-import java.util.TreeSet;
 
 /// The consensus group that a node has to run.
 ///
@@ -20,12 +19,4 @@ public record GroupPlan(
         SortedSet<ReplicaId> members,
         SortedSet<ReplicaId> reachable,
         SortedSet<ReplicaId> relayed,
-        MemberSites sites) {
-    public GroupPlan(
-            ReplicaId group,
-            ReplicaId founder,
-            SortedSet<ReplicaId> members,
-            SortedSet<ReplicaId> reachable) {
-        this(group, founder, members, reachable, new TreeSet<>(), MemberSites.NONE);
-    }
-}
+        MemberSites sites) {}

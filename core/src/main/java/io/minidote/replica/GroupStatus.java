@@ -23,15 +23,6 @@ public record GroupStatus(
         boolean isReady,
         boolean isLearner,
         SortedSet<ReplicaId> pendingVoters) {
-    public GroupStatus(
-            ReplicaId group,
-            long term,
-            Optional<ReplicaId> leader,
-            SortedSet<ReplicaId> voters,
-            boolean isReady,
-            boolean isLearner) {
-        this(group, term, leader, voters, isReady, isLearner, new TreeSet<>());
-    }
 
     public GroupStatus(
             ReplicaId group,
@@ -39,7 +30,7 @@ public record GroupStatus(
             Optional<ReplicaId> leader,
             SortedSet<ReplicaId> voters,
             boolean isReady) {
-        this(group, term, leader, voters, isReady, false);
+        this(group, term, leader, voters, isReady, false, new TreeSet<>());
     }
 
     public GroupStatus {

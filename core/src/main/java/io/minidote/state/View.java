@@ -71,26 +71,6 @@ public record View(
                 Move.of(objects.get(Move.KEY)));
     }
 
-    /// A view that is only read at its own time.
-    public View(
-            VectorClock clock,
-            VectorClock stable,
-            HybridTime time,
-            Objects objects,
-            Membership membership,
-            RememberedReplies answers,
-            boolean isUpgraded) {
-        this(
-                clock,
-                stable,
-                time,
-                objects,
-                membership,
-                answers,
-                isUpgraded ? Upgrade.LEVEL : 0,
-                NEVER);
-    }
-
     /// A view that derives the format level from its objects.
     public View(
             VectorClock clock,

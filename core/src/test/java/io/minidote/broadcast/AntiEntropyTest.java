@@ -56,7 +56,7 @@ class AntiEntropyTest {
                 SELF,
                 0,
                 limits,
-                new SentBounds(VectorClock.EMPTY, _ -> true),
+                new SentBounds(VectorClock.EMPTY, _ -> true, _ -> false),
                 transit,
                 waiting::contains,
                 new AntiEntropy.Out() {

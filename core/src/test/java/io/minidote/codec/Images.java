@@ -10,6 +10,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.membership.Membership;
+import io.minidote.membership.Upgrade;
 import io.minidote.state.Objects;
 import io.minidote.state.RememberedReplies;
 import io.minidote.state.SavedState;
@@ -32,7 +33,8 @@ public final class Images {
                         objects,
                         Membership.NONE,
                         RememberedReplies.NONE,
-                        true);
+                        Upgrade.LEVEL,
+                        View.NEVER);
         return new SavedState(0, view, new TreeMap<>(), HybridTime.ZERO);
     }
 

@@ -18,6 +18,7 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Membership;
+import io.minidote.membership.Upgrade;
 import io.minidote.state.Digest;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
@@ -260,7 +261,8 @@ class SavedCodecTest {
                         view.objects(),
                         view.membership(),
                         view.answers(),
-                        asImages);
+                        asImages ? Upgrade.LEVEL : 0,
+                        View.NEVER);
         var reader = new SavedCodec.Reader();
         Images.read(
                 chunks(new SavedState(saved.appends(), atLevel, saved.heads(), saved.time())),

@@ -13,6 +13,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.eviction.EvictionPolicy;
+import io.minidote.membership.MemberSites;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.GroupPlan;
@@ -223,7 +224,9 @@ class StrongRulesTest extends StrongScenario {
                                                 a.view.strong().group().orElseThrow(),
                                                 a.id,
                                                 others,
-                                                others)))));
+                                                others,
+                                                new TreeSet<>(),
+                                                MemberSites.NONE)))));
         elect(a, a, b);
         pass(1_000);
         assertEquals("Left", left.get());
@@ -236,7 +239,14 @@ class StrongRulesTest extends StrongScenario {
         var voters = new TreeSet<>(List.of(a.id, b.id));
         c.step(
                 new Input.GroupChanged(
-                        new GroupStatus(group, 1, Optional.of(a.id), voters, false, true)));
+                        new GroupStatus(
+                                group,
+                                1,
+                                Optional.of(a.id),
+                                voters,
+                                false,
+                                true,
+                                new TreeSet<>())));
         var left = ask(c, id -> new Input.Leave(id, cluster.now.plusSeconds(60)));
         pass(1_000);
         assertEquals("waits", left.get());

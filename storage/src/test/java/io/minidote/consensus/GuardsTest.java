@@ -8,6 +8,7 @@ import io.microraft.model.message.PreVoteRequest;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.ReplicaId;
+import io.minidote.membership.MemberSites;
 import io.minidote.replica.GroupPlan;
 import io.minidote.replica.Input;
 import io.minidote.storage.ArrayDisk;
@@ -149,7 +150,14 @@ class GuardsTest implements Group.Host {
     }
 
     private GuardedRaft start(SeatStore store) {
-        var plan = new GroupPlan(Groups.GROUP, A.replica(), new TreeSet<>(), new TreeSet<>());
+        var plan =
+                new GroupPlan(
+                        Groups.GROUP,
+                        A.replica(),
+                        new TreeSet<>(),
+                        new TreeSet<>(),
+                        new TreeSet<>(),
+                        MemberSites.NONE);
         var participant =
                 new GuardedRaft(plan, GroupOptions.of(List.of()), store, new Random(1), this);
         running.put(store.seat(), participant);

@@ -54,6 +54,7 @@ import io.minidote.watch.Watches;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -471,7 +472,9 @@ public final class ReplicaContext {
 
     /// Ends this replica. The node archives its data, and joins as a new one.
     public void startOver(String why) {
-        end("starting over as a new replica: " + why, new Action.StartOver(why));
+        end(
+                "starting over as a new replica: " + why,
+                new Action.StartOver(why, OptionalLong.empty()));
     }
 
     /// Ends this replica for a merge in place.

@@ -333,7 +333,8 @@ class UserRightsTest {
                                 node.view().objects(),
                                 node.view().membership(),
                                 node.view().answers(),
-                                false));
+                                0,
+                                View.NEVER));
         try (var door =
                         RedisDoor.open(
                                 RedisDoorOptions.at(0), mixed, Admin.none(), NodeInfo.none());

@@ -15,6 +15,7 @@ import io.minidote.crdt.Crdt;
 import io.minidote.crdt.JsonDocument;
 import io.minidote.crdt.Key;
 import io.minidote.membership.Release;
+import io.minidote.membership.Upgrade;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
@@ -139,7 +140,8 @@ class BrokenValuesTest {
                 objects.build(),
                 view.membership(),
                 view.answers(),
-                view.isUpgraded());
+                view.isUpgraded() ? Upgrade.LEVEL : 0,
+                View.NEVER);
     }
 
     /// Its list has each write twice.

@@ -18,6 +18,7 @@ import io.minidote.state.SavedState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.UnaryOperator;
@@ -160,7 +161,11 @@ class FaultyMemberTest {
 
                             @Override
                             List<Action> actions(List<Action> actions) {
-                                return isTold ? List.of(new Action.StartOver("told so")) : actions;
+                                return isTold
+                                        ? List.of(
+                                                new Action.StartOver(
+                                                        "told so", OptionalLong.empty()))
+                                        : actions;
                             }
                         };
         assertFails(MemberFault.FALSE_REPORT, credulous, "has dropped its data");
