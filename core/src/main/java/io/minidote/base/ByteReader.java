@@ -6,8 +6,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 
 /// Reads the values that [ByteWriter] has written, from bytes that may be damaged or hostile.
 ///
@@ -161,6 +164,15 @@ public class ByteReader {
             beforeElements.accept((int) count);
         }
         return (int) count;
+    }
+
+    /// Reads what [ByteWriter#writeAll] wrote.
+    public <T> List<T> readAll(String what, Supplier<T> read) {
+        var items = new ArrayList<T>();
+        for (var left = readCount(what); left > 0; left--) {
+            items.add(read.get());
+        }
+        return items;
     }
 
     /// Passes each count to `check` before its elements are read.

@@ -7,6 +7,7 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -355,6 +356,12 @@ public class ByteWriter {
         room(utf8.length);
         System.arraycopy(utf8, 0, buffer, length, utf8.length);
         length += utf8.length;
+    }
+
+    /// Writes the number of the items, and then each of them.
+    public <T> void writeAll(Collection<T> items, Consumer<T> write) {
+        writeVarint(items.size());
+        items.forEach(write);
     }
 
     private void room(int more) {

@@ -38,8 +38,7 @@ public record ReportState(
         out.writeClockChanges(base.clock, clock);
         out.writeClockWithin(clock, floor);
         var changed = hears.equals(base.hears) ? List.<ReplicaId>of() : toggle(hears, base.hears);
-        out.writeVarint(changed.size());
-        changed.forEach(out::writeReplica);
+        out.writeReplicas(changed);
         out.writeBoolean(given.isPresent());
         given.ifPresent(bound -> out.writeClockChanges(base.given.orElse(clock), bound));
         return out.toBytes();
@@ -56,7 +55,7 @@ public record ReportState(
         return new ReportState(
                 next,
                 in.readClockWithin(next),
-                toggle(hears, in.readAscending("replicas", CausalReader::readReplica, it -> it)),
+                toggle(hears, in.readAscending("replicas", CausalReader::readReplica)),
                 in.readBoolean()
                         ? Optional.of(in.readClockChanges(given.orElse(next)))
                         : Optional.empty());

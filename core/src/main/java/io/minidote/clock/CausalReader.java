@@ -7,8 +7,12 @@ import io.minidote.base.LazyList;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -60,6 +64,11 @@ public final class CausalReader extends ByteReader {
         }
         replicas.add(replica);
         return replica;
+    }
+
+    /// Reads replicas in ascending order.
+    public SortedSet<ReplicaId> readReplicas() {
+        return new TreeSet<>(readAscending("replicas", CausalReader::readReplica));
     }
 
     public Dot readDot() {
@@ -233,6 +242,24 @@ public final class CausalReader extends ByteReader {
         return values;
     }
 
+    /// The same for values that are their own keys.
+    public <T extends Comparable<T>> List<T> readAscending(
+            String what, Function<CausalReader, T> read) {
+        return readAscending(what, read, value -> value);
+    }
+
+    /// The same for keys that are each followed by a value.
+    public <K extends Comparable<K>, V> NavigableMap<K, V> readMap(
+            String what, Function<CausalReader, K> readKey, Function<CausalReader, V> readValue) {
+        var map = new TreeMap<K, V>();
+        readAscending(
+                        what,
+                        in -> Map.entry(readKey.apply(in), readValue.apply(in)),
+                        Map.Entry::getKey)
+                .forEach(entry -> map.put(entry.getKey(), entry.getValue()));
+        return map;
+    }
+
     private <T, K extends Comparable<K>> void readAscending(
             int count,
             String what,
@@ -311,7 +338,7 @@ public final class CausalReader extends ByteReader {
 
     /// Dots, as [CausalWriter#writeDots] wrote them.
     public DotSet readDots() {
-        return DotSet.of(readAscending("dots", CausalReader::readDot, dot -> dot));
+        return DotSet.of(readAscending("dots", CausalReader::readDot));
     }
 
     public HybridTime readTime() {

@@ -1,6 +1,7 @@
 package io.minidote.clock;
 
 import io.minidote.base.ByteWriter;
+import java.util.Collection;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +61,10 @@ public final class CausalWriter extends ByteWriter {
             writeText(replica.name());
             writeLong(replica.incarnation());
         }
+    }
+
+    public void writeReplicas(Collection<ReplicaId> replicas) {
+        writeAll(replicas, this::writeReplica);
     }
 
     public void writeDot(Dot dot) {

@@ -4,9 +4,7 @@ import io.minidote.broadcast.Chain;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.TreeMap;
 
 /// Encodes the hash chains of origins, for messages and saved states.
 final class ChainCodec {
@@ -27,13 +25,7 @@ final class ChainCodec {
     }
 
     static NavigableMap<ReplicaId, Chain> read(CausalReader in) {
-        var chains = new TreeMap<ReplicaId, Chain>();
-        in.readAscending(
-                        "origins",
-                        reader -> Map.entry(reader.readReplica(), readChain(reader)),
-                        Map.Entry::getKey)
-                .forEach(each -> chains.put(each.getKey(), each.getValue()));
-        return chains;
+        return in.readMap("origins", CausalReader::readReplica, ChainCodec::readChain);
     }
 
     private static Chain readChain(CausalReader in) {

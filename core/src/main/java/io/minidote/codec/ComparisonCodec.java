@@ -86,14 +86,14 @@ final class ComparisonCodec {
 
     private static void write(Findings findings, CausalWriter out) {
         out.writeTime(findings.time());
-        PeerCodec.writeReplicas(findings.members(), out);
+        out.writeReplicas(findings.members());
         out.writeVarint(findings.keys());
         out.writeVarint(findings.skipped());
         writeByKey(
                 findings.differences(),
                 difference -> {
                     out.writeBoolean(difference.hasMajority());
-                    PeerCodec.writeReplicas(difference.members(), out);
+                    out.writeReplicas(difference.members());
                 },
                 out);
         out.writeBoolean(findings.hasMore());
@@ -157,14 +157,10 @@ final class ComparisonCodec {
     private static Findings readFindings(CausalReader in) {
         return new Findings(
                 in.readTime(),
-                PeerCodec.readReplicas(in),
+                in.readReplicas(),
                 readKeyCount(in),
                 readKeyCount(in),
-                readByKey(
-                        in,
-                        () ->
-                                new Findings.Difference(
-                                        in.readBoolean(), PeerCodec.readReplicas(in))),
+                readByKey(in, () -> new Findings.Difference(in.readBoolean(), in.readReplicas())),
                 in.readBoolean());
     }
 

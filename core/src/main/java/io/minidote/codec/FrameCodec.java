@@ -24,10 +24,8 @@ import io.minidote.transaction.Transaction;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// Encodes a tagged transaction as a [Frame].
 ///
@@ -359,13 +357,7 @@ public final class FrameCodec {
     }
 
     static NavigableMap<ReplicaId, Long> readCounters(CausalReader in) {
-        var counters = new TreeMap<ReplicaId, Long>();
-        in.readAscending(
-                        "replicas",
-                        reader -> Map.entry(reader.readReplica(), readEvents(reader)),
-                        Map.Entry::getKey)
-                .forEach(each -> counters.put(each.getKey(), each.getValue()));
-        return counters;
+        return in.readMap("replicas", CausalReader::readReplica, FrameCodec::readEvents);
     }
 
     static long readEvents(CausalReader in) {

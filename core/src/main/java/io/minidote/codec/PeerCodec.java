@@ -18,9 +18,7 @@ import io.minidote.clock.VectorClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
 /// Encodes and decodes the messages between replicas. `docs/contributing/formats.md` shows the
@@ -117,8 +115,7 @@ public final class PeerCodec {
             case PeerMessage.Hello(var phase, var configured, var clock, var addressee) -> {
                 out.writeByte(HELLO);
                 out.writeByte(PHASES.indexOf(phase));
-                out.writeVarint(configured.size());
-                configured.forEach(out::writeText);
+                out.writeAll(configured, out::writeText);
                 out.writeClock(addressee.map(PeerCodec::asClock).orElse(clock));
             }
             case PeerMessage.AskToJoin(var brings) -> {
@@ -148,7 +145,7 @@ public final class PeerCodec {
                 out.writeClock(floor);
                 out.writeClock(stable);
                 out.writeTime(time);
-                writeReplicas(hears, out);
+                out.writeReplicas(hears);
             }
             case PeerMessage.Contacts(
                             var clock,
@@ -162,7 +159,7 @@ public final class PeerCodec {
                 out.writeClock(clock);
                 out.writeClock(floor);
                 out.writeTime(time);
-                writeReplicas(heard, out);
+                out.writeReplicas(heard);
                 out.writeClock(given);
                 out.writeTime(reached);
                 out.writeBoolean(asks);
@@ -218,7 +215,7 @@ public final class PeerCodec {
             case PeerMessage.YouAreForgotten(var told, var remaining) -> {
                 out.writeByte(YOU_ARE_FORGOTTEN);
                 out.writeReplica(told);
-                writeReplicas(remaining, out);
+                out.writeReplicas(remaining);
             }
             case PeerMessage.AskForRights(var bucket, var key, var n, var known) -> {
                 out.writeByte(ASK_FOR_RIGHTS);
@@ -282,7 +279,7 @@ public final class PeerCodec {
             }
             case PeerMessage.AskForReach(var route) -> {
                 out.writeByte(ASK_FOR_REACH);
-                ReachCodec.writeRoute(route, out);
+                out.writeReplicas(route);
             }
             case PeerMessage.Reach reach -> {
                 out.writeByte(REACH);
@@ -346,13 +343,13 @@ public final class PeerCodec {
                                     in.readClock(),
                                     in.readClock(),
                                     in.readTime(),
-                                    readReplicas(in));
+                                    in.readReplicas());
                     case CONTACTS ->
                             new PeerMessage.Contacts(
                                     in.readClock(),
                                     in.readClock(),
                                     in.readTime(),
-                                    readReplicas(in),
+                                    in.readReplicas(),
                                     in.readClock(),
                                     in.readTime(),
                                     in.readBoolean());
@@ -366,7 +363,7 @@ public final class PeerCodec {
                     case STATE_ENDED -> new PeerMessage.StateEnded(in.readLong(), in.readText());
                     case STATE -> readState(in);
                     case YOU_ARE_FORGOTTEN ->
-                            new PeerMessage.YouAreForgotten(in.readReplica(), readReplicas(in));
+                            new PeerMessage.YouAreForgotten(in.readReplica(), in.readReplicas());
                     case BRIEF -> readBrief(in);
                     case ASK_FOR_RIGHTS -> readAskForRights(in);
                     case ACCEPTS ->
@@ -405,7 +402,7 @@ public final class PeerCodec {
                     case RouteCodec.REPORT -> RouteCodec.readReport(in);
                     case RouteCodec.OVERDUE ->
                             new PeerMessage.Overdue(in.readReplica(), in.readClock());
-                    case RouteCodec.ASK_TO_RELAY -> new PeerMessage.AskToRelay(readReplicas(in));
+                    case RouteCodec.ASK_TO_RELAY -> new PeerMessage.AskToRelay(in.readReplicas());
                     case RouteCodec.RELAYED -> RouteCodec.readRelayed(in);
                     case RouteCodec.ASK_FOR_CAPACITY -> new PeerMessage.AskForCapacity();
                     case RouteCodec.SITES -> RouteCodec.readSites(in);
@@ -422,7 +419,7 @@ public final class PeerCodec {
 
     private static PeerMessage.Hello readHello(CausalReader in) {
         var phase = readPhase(in);
-        var configured = readTexts(in);
+        var configured = in.readAll("names", in::readText);
         var clock = in.readClock();
         return phase == Phase.EMPTY && clock.total() == 1
                 ? new PeerMessage.Hello(
@@ -482,16 +479,6 @@ public final class PeerCodec {
         }
     }
 
-    static void writeReplicas(SortedSet<ReplicaId> replicas, CausalWriter out) {
-        out.writeVarint(replicas.size());
-        replicas.forEach(out::writeReplica);
-    }
-
-    static SortedSet<ReplicaId> readReplicas(CausalReader in) {
-        return new TreeSet<>(
-                in.readAscending("replicas", CausalReader::readReplica, replica -> replica));
-    }
-
     private static Phase readPhase(CausalReader in) {
         return PHASES.get((int) in.readVarint(PHASES.size() - 1L, "a phase"));
     }
@@ -542,15 +529,6 @@ public final class PeerCodec {
         place.addTo(crc);
         chunk.addTo(crc);
         return (int) crc.getValue();
-    }
-
-    private static List<String> readTexts(CausalReader in) {
-        var count = in.readCount("names");
-        var texts = new ArrayList<String>();
-        for (var i = 0; i < count; i++) {
-            texts.add(in.readText());
-        }
-        return texts;
     }
 
     private static PeerMessage readPull(CausalReader in) {

@@ -15,11 +15,6 @@ final class ReachCodec {
 
     private ReachCodec() {}
 
-    static void writeRoute(List<ReplicaId> route, CausalWriter out) {
-        out.writeVarint(route.size());
-        route.forEach(out::writeReplica);
-    }
-
     static List<ReplicaId> readRoute(CausalReader in) {
         var route = new ArrayList<ReplicaId>();
         for (var left = in.readVarint(LONGEST_ROUTE, "the length of a route"); left > 0; left--) {
@@ -29,15 +24,15 @@ final class ReachCodec {
     }
 
     static void write(PeerMessage.Reach reach, CausalWriter out) {
-        writeRoute(reach.route(), out);
-        PeerCodec.writeReplicas(reach.clocks().navigableKeySet(), out);
+        out.writeReplicas(reach.route());
+        out.writeReplicas(reach.clocks().navigableKeySet());
         reach.clocks().values().forEach(out::writeClock);
     }
 
     static PeerMessage.Reach read(CausalReader in) {
         var route = readRoute(in);
         var clocks = new TreeMap<ReplicaId, VectorClock>();
-        PeerCodec.readReplicas(in).forEach(member -> clocks.put(member, in.readClock()));
+        in.readReplicas().forEach(member -> clocks.put(member, in.readClock()));
         return new PeerMessage.Reach(route, clocks);
     }
 }

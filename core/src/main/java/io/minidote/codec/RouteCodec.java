@@ -33,11 +33,11 @@ final class RouteCodec {
             }
             case PeerMessage.AskToRelay(var members) -> {
                 out.writeByte(ASK_TO_RELAY);
-                PeerCodec.writeReplicas(members, out);
+                out.writeReplicas(members);
             }
             case PeerMessage.Relayed(var reports) -> {
                 out.writeByte(RELAYED);
-                PeerCodec.writeReplicas(reports.navigableKeySet(), out);
+                out.writeReplicas(reports.navigableKeySet());
                 for (var report : reports.values()) {
                     out.writeClock(report.clock());
                     out.writeClockChanges(report.clock(), report.floor());
@@ -47,7 +47,7 @@ final class RouteCodec {
             case PeerMessage.AskForCapacity() -> out.writeByte(ASK_FOR_CAPACITY);
             case PeerMessage.Sites(var sites) -> {
                 out.writeByte(SITES);
-                PeerCodec.writeReplicas(sites.navigableKeySet(), out);
+                out.writeReplicas(sites.navigableKeySet());
                 sites.values().forEach(out::writeText);
             }
         }
@@ -63,9 +63,9 @@ final class RouteCodec {
         out.writeBoolean(report.routing().isPresent());
         report.routing()
                 .ifPresent(routing -> {
-                    PeerCodec.writeReplicas(routing.wanted(), out);
-                    PeerCodec.writeReplicas(routing.entered(), out);
-                    PeerCodec.writeReplicas(routing.delayed(), out);
+                    out.writeReplicas(routing.wanted());
+                    out.writeReplicas(routing.entered());
+                    out.writeReplicas(routing.delayed());
                     out.writeBoolean(routing.forwards());
                 });
         out.writeBytes(report.changes());
@@ -85,15 +85,12 @@ final class RouteCodec {
 
     private static Routing readRouting(CausalReader in) {
         return new Routing(
-                PeerCodec.readReplicas(in),
-                PeerCodec.readReplicas(in),
-                PeerCodec.readReplicas(in),
-                in.readBoolean());
+                in.readReplicas(), in.readReplicas(), in.readReplicas(), in.readBoolean());
     }
 
     static PeerMessage.Relayed readRelayed(CausalReader in) {
         var reports = new TreeMap<ReplicaId, Stability.Report>();
-        for (var member : PeerCodec.readReplicas(in)) {
+        for (var member : in.readReplicas()) {
             var clock = in.readClock();
             reports.put(
                     member, new Stability.Report(clock, in.readClockChanges(clock), in.readTime()));
@@ -103,7 +100,7 @@ final class RouteCodec {
 
     static PeerMessage.Sites readSites(CausalReader in) {
         var sites = new TreeMap<ReplicaId, String>();
-        PeerCodec.readReplicas(in).forEach(member -> sites.put(member, in.readText()));
+        in.readReplicas().forEach(member -> sites.put(member, in.readText()));
         return new PeerMessage.Sites(sites);
     }
 }

@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -142,8 +141,7 @@ public final class SavedCodec {
                 .joins()
                 .forEach((member, excused) -> {
                     out.writeReplica(member);
-                    out.writeVarint(excused.size());
-                    excused.forEach(out::writeReplica);
+                    out.writeReplicas(excused);
                 });
         out.writeVarint(membership.leaving().size());
         membership
@@ -161,18 +159,14 @@ public final class SavedCodec {
                     out.writeDot(retirement.by());
                 });
         FrameCodec.writeCounters(membership.reissued(), out);
-        out.writeVarint(membership.ended().size());
-        membership.ended().forEach(out::writeReplica);
+        out.writeReplicas(membership.ended());
     }
 
     private static Membership readMembership(CausalReader in) {
         var cluster = in.readLong();
         var joins = new TreeMap<ReplicaId, SortedSet<ReplicaId>>();
         for (var left = in.readCount("members"); left > 0; left--) {
-            joins.put(
-                    in.readReplica(),
-                    new TreeSet<>(
-                            in.readAscending("replicas", CausalReader::readReplica, each -> each)));
+            joins.put(in.readReplica(), in.readReplicas());
         }
         var leaving = new TreeMap<ReplicaId, NavigableMap<ReplicaId, Long>>();
         for (var left = in.readCount("members that leave"); left > 0; left--) {
@@ -185,13 +179,7 @@ public final class SavedCodec {
                     new Membership.Retirement(FrameCodec.readEvents(in), in.readDot()));
         }
         return new Membership(
-                cluster,
-                joins,
-                leaving,
-                retired,
-                FrameCodec.readCounters(in),
-                new TreeSet<>(
-                        in.readAscending("replicas", CausalReader::readReplica, each -> each)));
+                cluster, joins, leaving, retired, FrameCodec.readCounters(in), in.readReplicas());
     }
 
     private static void writeConverted(SavedState saved, int chunkBytes, Sink sink) {

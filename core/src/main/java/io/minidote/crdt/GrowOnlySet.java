@@ -158,13 +158,8 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
 
         @Override
         public GrowOnlySet readState(CausalReader in) {
-            return new GrowOnlySet(
-                    PersistentSortedSet.<Bytes>empty()
-                            .with(
-                                    in.readAscending(
-                                            "elements",
-                                            CausalReader::readBytes,
-                                            element -> element)));
+            var elements = in.readAscending("elements", CausalReader::readBytes);
+            return new GrowOnlySet(EMPTY.elements.with(elements));
         }
     }
 }

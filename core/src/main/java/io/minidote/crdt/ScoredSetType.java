@@ -267,14 +267,7 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
         return switch (Codes.readKind(in, RETAIN)) {
             case ADD ->
                     new Effect.Add(
-                            in.readAscending(
-                                    "members",
-                                    reader ->
-                                            new Added(
-                                                    reader.readBytes(),
-                                                    readScore(reader),
-                                                    OriginTotals.readSeen(reader, Codes.Sum.EXACT)),
-                                    Added::member));
+                            in.readAscending("members", ScoredSetType::readAdded, Added::member));
             case INCREASE -> {
                 var member = in.readBytes();
                 var begins = in.readBoolean();
@@ -291,23 +284,24 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
             case RESET -> new Effect.Reset(readIncreased(in));
             case RETAIN ->
                     new Effect.Retain(
-                            in.readAscending(
-                                    "members", reader -> reader.readBytes(), member -> member),
+                            in.readAscending("members", CausalReader::readBytes),
                             readIncreased(in));
-            default ->
-                    new Effect.AddIf(
-                            CONDITIONS.get(
-                                    (int) in.readVarint(CONDITIONS.size() - 1, "a condition")),
-                            in.readAscending(
-                                    "members",
-                                    reader ->
-                                            new AddedIf(
-                                                    reader.readBytes(),
-                                                    readScore(reader),
-                                                    OriginTotals.readBases(
-                                                            reader, Codes.Sum.EXACT)),
-                                    AddedIf::member));
+            default -> {
+                var condition = (int) in.readVarint(CONDITIONS.size() - 1, "a condition");
+                var members =
+                        in.readAscending("members", ScoredSetType::readAddedIf, AddedIf::member);
+                yield new Effect.AddIf(CONDITIONS.get(condition), members);
+            }
         };
+    }
+
+    private static Added readAdded(CausalReader in) {
+        return new Added(in.readBytes(), readScore(in), OriginTotals.readSeen(in, Codes.Sum.EXACT));
+    }
+
+    private static AddedIf readAddedIf(CausalReader in) {
+        return new AddedIf(
+                in.readBytes(), readScore(in), OriginTotals.readBases(in, Codes.Sum.EXACT));
     }
 
     private static void writeScore(CausalWriter out, Score score) {

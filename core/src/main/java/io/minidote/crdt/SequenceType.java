@@ -303,10 +303,9 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
 
     private static Effect readRanges(CausalReader in) {
         var start = in.position();
-        var ranges = new ArrayList<Sequence.Range>();
-        for (var left = in.readCount("ranges"); left > 0; left--) {
-            ranges.add(new Sequence.Range(Position.read(in), Position.read(in)));
-        }
+        var ranges =
+                in.readAll(
+                        "ranges", () -> new Sequence.Range(Position.read(in), Position.read(in)));
         if (ranges.isEmpty()) {
             throw in.malformed(start, "at least one range", "none");
         }

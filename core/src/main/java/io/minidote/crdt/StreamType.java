@@ -384,7 +384,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     }
 
     private static List<StreamId> readIds(CausalReader in) {
-        return in.readAscending("ids", StreamType::readId, id -> id);
+        return in.readAscending("ids", StreamType::readId);
     }
 
     private static Bytes readPacked(CausalReader in) {

@@ -267,8 +267,7 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
             var live = DotMap.read(in, CausalReader::readBytes);
             var start = in.position();
             var removed = PersistentMap.<Bytes, Removed>empty().builder();
-            for (var element :
-                    in.readAscending("elements", CausalReader::readBytes, element -> element)) {
+            for (var element : in.readAscending("elements", CausalReader::readBytes)) {
                 if (live.contains(element)) {
                     throw in.malformed(
                             start, "elements that are not in the set", "'" + element + "'");

@@ -5,7 +5,6 @@ import io.minidote.base.Decoded;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -77,8 +76,7 @@ public record MoveFact(long attempt, String id, Phase phase, Dot by, List<String
         out.writeBytes(Bytes.of(id));
         out.writeVarint(PHASES.indexOf(phase));
         out.writeDot(by);
-        out.writeVarint(words.size());
-        words.forEach(word -> out.writeBytes(Bytes.of(word)));
+        out.writeAll(words, word -> out.writeBytes(Bytes.of(word)));
         return out.toBytes();
     }
 
@@ -91,10 +89,7 @@ public record MoveFact(long attempt, String id, Phase phase, Dot by, List<String
         var id = in.readBytes().text();
         var phase = PHASES.get((int) in.readVarint(PHASES.size() - 1L, "a phase"));
         var by = in.readDot();
-        var words = new ArrayList<String>();
-        for (var left = in.readCount("words"); left > 0; left--) {
-            words.add(in.readBytes().text());
-        }
+        var words = in.readAll("words", () -> in.readBytes().text());
         return new MoveFact(attempt, id, phase, by, words);
     }
 }

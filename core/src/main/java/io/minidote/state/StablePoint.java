@@ -27,8 +27,7 @@ public record StablePoint(
         out.writeVarint(appends);
         out.writeClock(delivered);
         out.writeClockWithin(delivered, stable);
-        out.writeVarint(group.size());
-        group.forEach(out::writeReplica);
+        out.writeReplicas(group);
         out.writeClock(knownInGroup);
         return out.toBytes();
     }
@@ -38,7 +37,7 @@ public record StablePoint(
         var appends = in.readVarint();
         var delivered = in.readClock();
         var stable = in.readClockWithin(delivered);
-        var group = in.readAscending("members", CausalReader::readReplica, member -> member);
+        var group = in.readAscending("members", CausalReader::readReplica);
         return new StablePoint(appends, delivered, stable, new TreeSet<>(group), in.readClock());
     }
 }

@@ -53,8 +53,8 @@ sealed interface GroupMessage {
                 out.writeVarint(it.term());
                 out.writeBoolean(it.leads());
                 out.writeVarint(it.seats().index());
-                RaftCodec.writeList(out, it.seats().all(), RaftCodec::writeSeat);
-                RaftCodec.writeList(out, it.seats().voters(), RaftCodec::writeSeat);
+                RaftCodec.writeSeats(out, it.seats().all());
+                RaftCodec.writeSeats(out, it.seats().voters());
             }
         }
         return out.toBytes();
@@ -84,7 +84,7 @@ sealed interface GroupMessage {
                 in.readBoolean(),
                 new Seats(
                         in.readVarint(),
-                        RaftCodec.readList(in, RaftCodec::readSeat),
-                        RaftCodec.readList(in, RaftCodec::readSeat)));
+                        in.readAll("items", () -> RaftCodec.readSeat(in)),
+                        in.readAll("items", () -> RaftCodec.readSeat(in))));
     }
 }

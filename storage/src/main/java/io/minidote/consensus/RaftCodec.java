@@ -22,11 +22,8 @@ import io.microraft.model.message.VoteResponse;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
 
 /// MicroRaft's messages and log entries as bytes. The group runs no queries, so their sequence
 /// numbers are left out.
@@ -75,7 +72,7 @@ final class RaftCodec {
                         it.getPreviousLogIndex(),
                         it.getCommitIndex(),
                         it.getFlowControlSequenceNumber());
-                writeList(out, fitting(it.getLogEntries()), RaftCodec::writeEntry);
+                out.writeAll(fitting(it.getLogEntries()), entry -> writeEntry(out, entry));
             }
             case AppendEntriesSuccessResponse it ->
                     numbers(out, APPENDED, it.getLastLogIndex(), it.getFlowControlSequenceNumber());
@@ -94,7 +91,7 @@ final class RaftCodec {
                         it.getTotalSnapshotChunkCount(),
                         it.getFlowControlSequenceNumber());
                 out.writeBoolean(it.isSenderLeader());
-                writeList(out, it.getSnapshottedMembers(), RaftCodec::writeSeat);
+                writeSeats(out, it.getSnapshottedMembers());
                 writeMembers(out, it.getGroupMembersView());
                 var chunk = it.getSnapshotChunk();
                 out.writeBoolean(chunk != null);
@@ -152,7 +149,7 @@ final class RaftCodec {
                             .setPreviousLogIndex(in.readVarint())
                             .setCommitIndex(in.readVarint())
                             .setFlowControlSequenceNumber(in.readVarint())
-                            .setLogEntries(readList(in, RaftCodec::readEntry))
+                            .setLogEntries(in.readAll("items", () -> readEntry(in)))
                             .build();
             case APPENDED ->
                     MODELS.createAppendEntriesSuccessResponseBuilder()
@@ -173,7 +170,7 @@ final class RaftCodec {
                             .setTotalSnapshotChunkCount(readInt(in))
                             .setFlowControlSequenceNumber(in.readVarint())
                             .setSenderLeader(in.readBoolean())
-                            .setSnapshottedMembers(readList(in, RaftCodec::readSeat))
+                            .setSnapshottedMembers(in.readAll("items", () -> readSeat(in)))
                             .setGroupMembersView(readMembers(in))
                             .setSnapshotChunk(in.readBoolean() ? readChunk(in) : null)
                             .build();
@@ -248,8 +245,8 @@ final class RaftCodec {
         if (entry.getOperation() instanceof UpdateRaftGroupMembersOp change) {
             out.writeVarint(CHANGE + MODES.indexOf(change.getMode()));
             writeSeat(out, change.getEndpoint());
-            writeList(out, change.getMembers(), RaftCodec::writeSeat);
-            writeList(out, change.getVotingMembers(), RaftCodec::writeSeat);
+            writeSeats(out, change.getMembers());
+            writeSeats(out, change.getVotingMembers());
         } else if (entry.getOperation() instanceof Bytes proposal) {
             out.writeVarint(PROPOSAL);
             out.writeBytes(proposal);
@@ -270,8 +267,8 @@ final class RaftCodec {
                 MODELS.createUpdateRaftGroupMembersOpBuilder()
                         .setMode(MODES.get(kind - CHANGE))
                         .setEndpoint(readSeat(in))
-                        .setMembers(readList(in, RaftCodec::readSeat))
-                        .setVotingMembers(readList(in, RaftCodec::readSeat));
+                        .setMembers(in.readAll("items", () -> readSeat(in)))
+                        .setVotingMembers(in.readAll("items", () -> readSeat(in)));
         return entry.setOperation(change.build()).build();
     }
 
@@ -301,15 +298,15 @@ final class RaftCodec {
 
     private static void writeMembers(CausalWriter out, RaftGroupMembersView members) {
         out.writeVarint(members.getLogIndex());
-        writeList(out, members.getMembers(), RaftCodec::writeSeat);
-        writeList(out, members.getVotingMembers(), RaftCodec::writeSeat);
+        writeSeats(out, members.getMembers());
+        writeSeats(out, members.getVotingMembers());
     }
 
     private static RaftGroupMembersView readMembers(CausalReader in) {
         return members(
                 in.readVarint(),
-                readList(in, RaftCodec::readSeat),
-                readList(in, RaftCodec::readSeat));
+                in.readAll("items", () -> readSeat(in)),
+                in.readAll("items", () -> readSeat(in)));
     }
 
     static RaftGroupMembersView members(
@@ -330,18 +327,8 @@ final class RaftCodec {
         return new Seat(in.readReplica(), in.readVarint());
     }
 
-    static <T> void writeList(
-            CausalWriter out, Collection<T> items, BiConsumer<CausalWriter, T> write) {
-        out.writeVarint(items.size());
-        items.forEach(item -> write.accept(out, item));
-    }
-
-    static <T> List<T> readList(CausalReader in, Function<CausalReader, T> read) {
-        var items = new ArrayList<T>();
-        for (var left = in.readCount("items"); left > 0; left--) {
-            items.add(read.apply(in));
-        }
-        return items;
+    static void writeSeats(CausalWriter out, Collection<? extends RaftEndpoint> seats) {
+        out.writeAll(seats, seat -> writeSeat(out, seat));
     }
 
     static int readInt(CausalReader in) {

@@ -93,7 +93,7 @@ final class SeatStore implements RaftStore, Closeable {
                     entries.put(entry.getIndex(), entry);
                 }
                 case TRUNCATE -> entries.tailMap(in.readVarint()).clear();
-                case SNAPSHOT -> adopt(RaftCodec.readList(in, RaftCodec::readChunk));
+                case SNAPSHOT -> adopt(in.readAll("items", () -> RaftCodec.readChunk(in)));
                 default -> throw in.malformed(in.position() - 1, "a kind of change", "" + kind);
             }
         }
@@ -276,7 +276,7 @@ final class SeatStore implements RaftStore, Closeable {
 
     private void writeSnapshot() {
         changes.writeByte(SNAPSHOT);
-        RaftCodec.writeList(changes, snapshot, RaftCodec::writeChunk);
+        changes.writeAll(snapshot, chunk -> RaftCodec.writeChunk(changes, chunk));
     }
 
     boolean hasFailed() {

@@ -226,8 +226,6 @@ final class NodeCodec {
 
     static List<Ranked> readRanked(CausalReader in) {
         return in.readAscending(
-                "edits",
-                _ -> new Ranked(in.readCounter(), in.readDot(), JsonEdit.read(in)),
-                edit -> edit);
+                "edits", _ -> new Ranked(in.readCounter(), in.readDot(), JsonEdit.read(in)));
     }
 }

@@ -131,8 +131,7 @@ public sealed interface LinkFrame {
             }
             case Known(var addresses) -> {
                 out.writeByte(7);
-                out.writeVarint(addresses.size());
-                addresses.forEach(address -> write(out, address));
+                out.writeAll(addresses, address -> write(out, address));
             }
             case Beat(var hearing) -> {
                 out.writeByte(2);
