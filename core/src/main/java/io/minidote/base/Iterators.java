@@ -80,6 +80,16 @@ public final class Iterators {
         return flatMap(Iterators.<Iterator<T>>until(left::poll), each -> each);
     }
 
+    /// Whether `other` begins with all elements of `one`. It must have at least as many.
+    public static boolean match(Iterator<?> one, Iterator<?> other) {
+        while (one.hasNext()) {
+            if (!one.next().equals(other.next())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /// Groups consecutive elements. Only a batch of one element weighs more than `limit`.
     public static <T> Iterator<List<T>> batches(
             Iterator<T> source, ToLongFunction<T> weight, long limit) {

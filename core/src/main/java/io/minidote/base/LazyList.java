@@ -24,11 +24,9 @@ public abstract class LazyList<T> extends AbstractList<T> {
 
     @Override
     public boolean equals(Object other) {
-        if (!(other instanceof List<?> that) || size() != that.size()) {
-            return false;
-        }
-        var theirs = that.iterator();
-        return stream().allMatch(each -> each.equals(theirs.next()));
+        return other instanceof List<?> that
+                && size() == that.size()
+                && Iterators.match(iterator(), that.iterator());
     }
 
     @Override

@@ -228,6 +228,13 @@ public final class PersistentMap<K extends Comparable<K> & Weighed, V extends We
         return sorted;
     }
 
+    public List<K> sortedKeys() {
+        var keys = new ArrayList<K>(size());
+        forEach((key, _) -> keys.add(key));
+        keys.sort(null);
+        return keys;
+    }
+
     /// Collects many changes at the price of one; belongs to one thread.
     public Builder<K, V> builder() {
         return new Builder<>(this);

@@ -115,6 +115,10 @@ public final class AntiEntropy {
         return routes;
     }
 
+    public Puller puller() {
+        return puller;
+    }
+
     public List<PeerState> peers() {
         return peers.values().stream().map(this::state).toList();
     }
@@ -480,28 +484,6 @@ public final class AntiEntropy {
             transit.arrived(from.name());
         }
         puller.received(from, origin, end, fresh, taken);
-    }
-
-    /// Requests the missing transactions of `origin` from another peer at once.
-    public void pullElsewhere(ReplicaId origin, VectorClock taken) {
-        puller.pullElsewhere(origin, taken);
-    }
-
-    /// Asks a peer out of its turn, because the others have pruned the missing transactions.
-    public void pullNow(ReplicaId from, ReplicaId origin, VectorClock taken) {
-        puller.pullNow(from, origin, taken);
-    }
-
-    /// The log of `from` lacks the transactions of `origin` that are missing here.
-    public void refused(ReplicaId from, ReplicaId origin) {
-        puller.refused(from, origin);
-    }
-
-    /// Tells the sender of a probe which of its data are still missing.
-    ///
-    /// @param taken the events taken in here, delivered or waiting
-    public void probed(ReplicaId from, VectorClock taken) {
-        puller.probed(from, taken);
     }
 
     /// True if every peer that can be reached has what it is owed, and nothing is requested.

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /// Requests the transactions that peers have reported, that are missing here, and that are not on
 /// their way from their source.
-final class Puller {
+public final class Puller {
 
     /// @param isAnswered whether the peer has answered without news, so that another is asked next
     private record Pulling(ReplicaId from, Instant until, boolean isAnswered) {}
@@ -117,7 +117,7 @@ final class Puller {
     }
 
     /// A peer has answered a pull without anything new.
-    void refused(ReplicaId from, ReplicaId origin) {
+    public void refused(ReplicaId from, ReplicaId origin) {
         pulling.computeIfPresent(
                 origin,
                 (_, pull) ->
@@ -126,7 +126,9 @@ final class Puller {
 
     /// Everything that a peer sent before its probe has arrived or is lost. It is told what is
     /// still missing.
-    void probed(ReplicaId from, VectorClock taken) {
+    ///
+    /// @param taken the events taken in here, delivered or waiting
+    public void probed(ReplicaId from, VectorClock taken) {
         if (!isOn) {
             return;
         }
@@ -207,7 +209,8 @@ final class Puller {
         return routes.routingFor(peer).wanted().contains(origin);
     }
 
-    void pullElsewhere(ReplicaId origin, VectorClock taken) {
+    /// Requests the missing transactions of `origin` from another peer at once.
+    public void pullElsewhere(ReplicaId origin, VectorClock taken) {
         var pull = pulling.get(origin);
         if (isOn && (pull == null || feeds(pull.from(), origin))) {
             peers.values().stream()
@@ -217,7 +220,8 @@ final class Puller {
         }
     }
 
-    void pullNow(ReplicaId from, ReplicaId origin, VectorClock taken) {
+    /// Asks a peer out of its turn, because the others have pruned the missing transactions.
+    public void pullNow(ReplicaId from, ReplicaId origin, VectorClock taken) {
         var pull = pulling.get(origin);
         if (isOn && (pull == null || !pull.from().equals(from))) {
             pullFrom(from, origin, taken);

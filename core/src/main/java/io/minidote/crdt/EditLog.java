@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.Iterators;
 import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
 import io.minidote.crdt.Edits.Entry;
@@ -232,19 +233,10 @@ final class EditLog implements Iterable<Entry>, Weighed {
 
     @Override
     public boolean equals(Object other) {
-        if (this == other) {
-            return true;
-        }
-        if (!(other instanceof EditLog that) || !sums.equals(that.sums)) {
-            return false;
-        }
-        var theirs = that.iterator();
-        for (var entry : this) {
-            if (!entry.equals(theirs.next())) {
-                return false;
-            }
-        }
-        return true;
+        return this == other
+                || other instanceof EditLog that
+                        && sums.equals(that.sums)
+                        && Iterators.match(iterator(), that.iterator());
     }
 
     @Override

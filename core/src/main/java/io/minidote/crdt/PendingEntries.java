@@ -3,6 +3,7 @@ package io.minidote.crdt;
 import io.minidote.base.BitCursor;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.TreeCursor;
 import io.minidote.base.TreeEditor;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NoSuchElementException;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.TreeMap;
@@ -133,25 +133,14 @@ public final class PendingEntries implements Iterable<Pending>, Weighed {
 
     private static <T> Iterable<T> walk(
             ByteTree tree, StreamId from, Function<TreeCursor, T> read) {
-        return () ->
-                new Iterator<>() {
-                    private final TreeCursor at = tree.seek(order(from), name(from));
-
-                    @Override
-                    public boolean hasNext() {
-                        return at.hasEntry();
-                    }
-
-                    @Override
-                    public T next() {
-                        if (!at.hasEntry()) {
-                            throw new NoSuchElementException();
-                        }
-                        var next = read.apply(at);
-                        at.next();
-                        return next;
-                    }
-                };
+        return () -> {
+            var at = tree.seek(order(from), name(from));
+            return Iterators.until(() -> {
+                var next = at.hasEntry() ? read.apply(at) : null;
+                at.next();
+                return next;
+            });
+        };
     }
 
     private ByteTree owned(Bytes consumer) {
@@ -288,19 +277,10 @@ public final class PendingEntries implements Iterable<Pending>, Weighed {
 
     @Override
     public boolean equals(Object other) {
-        if (this == other) {
-            return true;
-        }
-        if (!(other instanceof PendingEntries that) || size() != that.size()) {
-            return false;
-        }
-        var theirs = that.iterator();
-        for (var each : this) {
-            if (!each.equals(theirs.next())) {
-                return false;
-            }
-        }
-        return true;
+        return this == other
+                || other instanceof PendingEntries that
+                        && size() == that.size()
+                        && Iterators.match(iterator(), that.iterator());
     }
 
     @Override

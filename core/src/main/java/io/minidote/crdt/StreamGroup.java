@@ -11,7 +11,6 @@ import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -203,10 +202,7 @@ public record StreamGroup(
 
     /// The names of all consumers, in their order.
     public List<Bytes> consumerNames() {
-        var names = new ArrayList<Bytes>();
-        consumers.forEach((name, _) -> names.add(name));
-        Collections.sort(names);
-        return names;
+        return consumers.sortedKeys();
     }
 
     /// The time of the latest event of a consumer, in milliseconds since 1970.

@@ -15,8 +15,6 @@ import io.minidote.crdt.dots.DotMap;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.function.Function;
@@ -173,13 +171,6 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
         return merged.without(other.removed::keys).without(removed::keys);
     }
 
-    private List<Bytes> removedElements() {
-        var elements = new ArrayList<Bytes>(removed.size());
-        removed.forEach((element, _) -> elements.add(element));
-        Collections.sort(elements);
-        return elements;
-    }
-
     @Override
     public TwoPhaseSet merge(
             VectorClock mine, TwoPhaseSet other, VectorClock theirs, LongConsumer room) {
@@ -246,8 +237,7 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
         @Override
         public void writeState(TwoPhaseSet state, CausalWriter out) {
             state.live.write(out, CausalWriter::writeBytes);
-            out.writeVarint(state.removed.size());
-            state.removedElements().forEach(out::writeBytes);
+            out.writeAll(state.removed.sortedKeys(), out::writeBytes);
         }
 
         @Override

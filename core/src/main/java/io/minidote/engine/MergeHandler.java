@@ -166,7 +166,7 @@ final class MergeHandler {
     /// the log of the last donor. The state of a held origin is not fetched: it contains the result
     /// of the bad update.
     void pruned(ReplicaId peer, PeerMessage.Pruned pruned) {
-        context.antiEntropy().refused(peer, pruned.origin());
+        context.antiEntropy().puller().refused(peer, pruned.origin());
         var origin = pruned.origin();
         var taken = context.broadcast.taken();
         if (taken.get(origin) + 1 >= pruned.wholeFrom() || origin.equals(context.self)) {
@@ -174,7 +174,7 @@ final class MergeHandler {
         }
         var donor = context.stateFetcher.donorWithLog(peer, origin, taken.get(origin));
         if (donor.isPresent()) {
-            context.antiEntropy().pullNow(donor.get(), origin, taken);
+            context.antiEntropy().puller().pullNow(donor.get(), origin, taken);
         } else if (mayFetch(peer)) {
             context.stateFetcher.begin(peer);
         }

@@ -194,7 +194,7 @@ final class RemoteApplier {
 
     void probed(ReplicaId from, PeerMessage.Probe probe) {
         context.send(from.name(), new PeerMessage.Echo(probe.number()));
-        context.antiEntropy().probed(from, context.broadcast.taken());
+        context.antiEntropy().puller().probed(from, context.broadcast.taken());
         context.stateFetcher.probed(from);
     }
 

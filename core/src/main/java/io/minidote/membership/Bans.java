@@ -3,7 +3,6 @@ package io.minidote.membership;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
-import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.List;
 import java.util.SortedSet;
@@ -29,8 +28,7 @@ public record Bans(List<String> banned, List<String> admitted) {
     }
 
     public static Transaction expulsion(String name) {
-        var add = new GrowOnlySet.Operation.Add(List.of(Bytes.of(name)));
-        return new Transaction.Changes(List.of(new Effect<>(0, KEY, add)));
+        return Transaction.adding(KEY, name);
     }
 
     /// The expulsions that count.

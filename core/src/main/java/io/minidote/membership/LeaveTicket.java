@@ -4,10 +4,8 @@ import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.GrowOnlySet;
-import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -45,7 +43,7 @@ public record LeaveTicket(ReplicaId member, long number, long events) {
                 .flatMap(element -> ELEMENT.matcher(element.text()).results())
                 .map(found -> read(member, found))
                 .max(ORDER)
-                .filter(ticket -> !elements.contains(ticket.stays()))
+                .filter(ticket -> !elements.contains(Bytes.of(ticket.stays())))
                 .filter(ticket -> runs.isEmpty() || runs.runs().getLast().from() <= ticket.events);
     }
 
@@ -55,19 +53,14 @@ public record LeaveTicket(ReplicaId member, long number, long events) {
     }
 
     public Transaction announcement() {
-        return add(Bytes.of("leaves " + number + " " + events));
+        return Transaction.adding(Upgrade.key(member), "leaves " + number + " " + events);
     }
 
     public Transaction withdrawal() {
-        return add(stays());
+        return Transaction.adding(Upgrade.key(member), stays());
     }
 
-    private Bytes stays() {
-        return Bytes.of("stays " + number);
-    }
-
-    private Transaction add(Bytes element) {
-        var add = new GrowOnlySet.Operation.Add(List.of(element));
-        return new Transaction.Changes(List.of(new Effect<>(0, Upgrade.key(member), add)));
+    private String stays() {
+        return "stays " + number;
     }
 }

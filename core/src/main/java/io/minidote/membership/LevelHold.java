@@ -3,10 +3,8 @@ package io.minidote.membership;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
-import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.Comparator;
-import java.util.List;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
 
@@ -66,16 +64,11 @@ public record LevelHold(int number, OptionalInt level) {
     }
 
     public Transaction hold(int at) {
-        return order("holds " + (number + 1) + " " + at);
+        return Transaction.adding(KEY, "holds " + (number + 1) + " " + at);
     }
 
     public Transaction release() {
-        return order("releases " + (number + 1));
-    }
-
-    private static Transaction order(String element) {
-        var add = new GrowOnlySet.Operation.Add(List.of(Bytes.of(element)));
-        return new Transaction.Changes(List.of(new Effect<>(0, KEY, add)));
+        return Transaction.adding(KEY, "releases " + (number + 1));
     }
 
     /// The reason why the level is too low for a request.

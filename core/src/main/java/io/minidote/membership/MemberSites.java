@@ -1,13 +1,10 @@
 package io.minidote.membership;
 
-import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.GrowOnlySet;
-import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -55,9 +52,8 @@ public record MemberSites(SortedMap<ReplicaId, String> byMember) {
     /// @param before the earlier announcements of the member
     /// @param site empty for none
     public static Transaction announcement(ReplicaId member, GrowOnlySet before, String site) {
-        var element = Bytes.of("site " + byNumber(before).size() + " " + site);
-        var add = new GrowOnlySet.Operation.Add(List.of(element));
-        return new Transaction.Changes(List.of(new Effect<>(0, Upgrade.key(member), add)));
+        return Transaction.adding(
+                Upgrade.key(member), "site " + byNumber(before).size() + " " + site);
     }
 
     /// The site of a member; empty if it has none.

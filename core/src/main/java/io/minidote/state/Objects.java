@@ -1,6 +1,7 @@
 package io.minidote.state;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Iterators;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -12,9 +13,9 @@ import io.minidote.crdt.Key;
 import io.minidote.store.KeyMap;
 import io.minidote.store.Layout;
 import io.minidote.store.Tables;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -249,7 +250,16 @@ public final class Objects implements Weighed {
 
     /// Every object of a bucket, in no meaningful order.
     public Iterable<Entry<?, ?, ?>> entries(Bytes bucket) {
-        return () -> new Entries(bucket, keys(bucket).entries().iterator());
+        return () ->
+                Iterators.flatMap(
+                        keys(bucket).entries().iterator(),
+                        each -> entries(bucket, each.getKey(), each.getValue()));
+    }
+
+    private static Iterator<Entry<?, ?, ?>> entries(Bytes bucket, Bytes key, Slot slot) {
+        var objects = new ArrayList<Entry<?, ?, ?>>(slot.size());
+        slot.forEach(bucket, key, objects::add);
+        return objects.iterator();
     }
 
     /// Passes the keys of a bucket that [are indexed][Slot#isIndexed] to `action`.
@@ -267,36 +277,6 @@ public final class Objects implements Weighed {
                         action.accept(key, slot);
                     }
                 });
-    }
-
-    private static final class Entries implements Iterator<Entry<?, ?, ?>> {
-
-        private final Bytes bucket;
-        private final Iterator<Map.Entry<Bytes, Slot>> keys;
-        private Bytes key = Bytes.EMPTY;
-        private Slot slot = Slot.EMPTY;
-        private int index;
-
-        Entries(Bytes bucket, Iterator<Map.Entry<Bytes, Slot>> keys) {
-            this.bucket = bucket;
-            this.keys = keys;
-        }
-
-        @Override
-        public boolean hasNext() {
-            return index < slot.size() || keys.hasNext();
-        }
-
-        @Override
-        public Entry<?, ?, ?> next() {
-            if (index == slot.size()) {
-                var next = keys.next();
-                key = next.getKey();
-                slot = next.getValue();
-                index = 0;
-            }
-            return slot.entry(bucket, key, slot.type(index++));
-        }
     }
 
     /// The objects at a key, expired or not.

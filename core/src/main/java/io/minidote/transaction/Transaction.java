@@ -1,9 +1,12 @@
 package io.minidote.transaction;
 
+import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.GrowOnlySet;
+import io.minidote.crdt.Key;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
@@ -52,6 +55,13 @@ public sealed interface Transaction {
             case Founded _, Joined _, Forgotten _, Destroyed _, Ceased _, Retired _, Assembled _ ->
                     this;
         };
+    }
+
+    /// Adds a word to a set that the replicas keep for themselves.
+    static Transaction adding(
+            Key<GrowOnlySet, GrowOnlySet.Operation, GrowOnlySet.Operation> key, String word) {
+        var add = new GrowOnlySet.Operation.Add(List.of(Bytes.of(word)));
+        return new Changes(List.of(new Effect<>(0, key, add)));
     }
 
     /// Changes of objects, in ascending order of their offsets. There may be none, if only the

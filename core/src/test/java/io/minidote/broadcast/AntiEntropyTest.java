@@ -309,9 +309,9 @@ class AntiEntropyTest {
     void aProbeIsAnsweredWithARequestForTheMissingTransactions() {
         tick(0, VectorClock.EMPTY);
         acknowledge(PEER, VectorClock.EMPTY.with(PEER, 5));
-        antiEntropy.probed(PEER, VectorClock.EMPTY.with(PEER, 5));
+        antiEntropy.puller().probed(PEER, VectorClock.EMPTY.with(PEER, 5));
         assertThat(out).isEmpty();
-        antiEntropy.probed(PEER, VectorClock.EMPTY.with(PEER, 3));
+        antiEntropy.puller().probed(PEER, VectorClock.EMPTY.with(PEER, 3));
         assertThat(out).containsExactly("peer: pull peer 4");
     }
 
@@ -350,7 +350,7 @@ class AntiEntropyTest {
         waiting.add(OTHER);
         tick(10, clock(0, 4));
         tick(9_000, clock(0, 4));
-        antiEntropy.probed(OTHER, clock(0, 4));
+        antiEntropy.puller().probed(OTHER, clock(0, 4));
         waiting.clear();
         tick(9_500, clock(0, 4));
         assertThat(out).isEmpty();

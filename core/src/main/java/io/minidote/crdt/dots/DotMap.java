@@ -12,7 +12,6 @@ import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -58,7 +57,7 @@ public record DotMap<K extends Comparable<K> & Weighed>(PersistentMap<K, DotSet>
 
     /// A sorted copy. [#contains] and [#size] need none.
     public SortedSet<K> keys() {
-        return Collections.unmodifiableSortedSet(new TreeSet<>(sorted()));
+        return Collections.unmodifiableSortedSet(new TreeSet<>(dots.sortedKeys()));
     }
 
     /// In no order of meaning.
@@ -130,7 +129,7 @@ public record DotMap<K extends Comparable<K> & Weighed>(PersistentMap<K, DotSet>
             out.writeDots(only.getValue());
             return;
         }
-        for (var key : sorted()) {
+        for (var key : dots.sortedKeys()) {
             writeKey.accept(out, key);
             out.writeDots(get(key));
         }
@@ -162,17 +161,10 @@ public record DotMap<K extends Comparable<K> & Weighed>(PersistentMap<K, DotSet>
         return set;
     }
 
-    private List<K> sorted() {
-        var keys = new ArrayList<K>(size());
-        dots.forEach((key, _) -> keys.add(key));
-        Collections.sort(keys);
-        return keys;
-    }
-
     @Override
     public String toString() {
         var entries = new ArrayList<String>();
-        sorted().forEach(key -> entries.add(key + "=" + get(key)));
+        dots.sortedKeys().forEach(key -> entries.add(key + "=" + get(key)));
         return "{" + String.join(", ", entries) + "}";
     }
 

@@ -82,7 +82,7 @@ final class OverdueUpdates {
     /// Requests them from the peers. They may then arrive twice, so this is only for a waiting
     /// client.
     void pull() {
-        overdue.forEach(
-                origin -> context.antiEntropy().pullElsewhere(origin, context.broadcast.taken()));
+        overdue.forEach(origin ->
+                context.antiEntropy().puller().pullElsewhere(origin, context.broadcast.taken()));
     }
 }
