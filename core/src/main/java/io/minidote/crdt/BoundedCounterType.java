@@ -1,5 +1,8 @@
 package io.minidote.crdt;
 
+import static io.minidote.crdt.Syntax.malformed;
+import static io.minidote.crdt.Syntax.parsed;
+
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -47,9 +50,10 @@ final class BoundedCounterType extends DeclaredType<BoundedCounter, Operation, E
                         1,
                         "subtracts n; refused if this replica has fewer rights",
                         Operation.Decrement::new),
-                new Syntax<>(
+                Syntax.of(
                         "transfer",
                         "n replica",
+                        "a number and a replica",
                         "gives n rights of this replica to another one",
                         BoundedCounterType::transfer),
                 Syntax.plain(
@@ -57,18 +61,13 @@ final class BoundedCounterType extends DeclaredType<BoundedCounter, Operation, E
     }
 
     private static Syntax.Parsed<Operation> transfer(List<Bytes> words) {
-        if (words.size() != 2) {
-            return new Syntax.Parsed.Malformed<>(
-                    "transfer takes a number and a replica, not %d arguments"
-                            .formatted(words.size()));
-        }
+
         var n = words.getFirst().integer();
         return n.isPresent() && n.getAsLong() >= 1
-                ? new Syntax.Parsed.Operation<>(
-                        new Operation.Transfer(n.getAsLong(), words.getLast().text()))
-                : new Syntax.Parsed.Malformed<>(
-                        "transfer takes an integer from 1 to %d, not '%s'"
-                                .formatted(Long.MAX_VALUE, words.getFirst()));
+                ? parsed(new Operation.Transfer(n.getAsLong(), words.getLast().text()))
+                : malformed(
+                        "transfer takes an integer from 1 to %d, not '%s'",
+                        Long.MAX_VALUE, words.getFirst());
     }
 
     /// Each replica takes back only its own part, so no operation undoes all of it.

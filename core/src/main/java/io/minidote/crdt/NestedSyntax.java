@@ -1,5 +1,8 @@
 package io.minidote.crdt;
 
+import static io.minidote.crdt.Syntax.malformed;
+import static io.minidote.crdt.Syntax.parsed;
+
 import io.minidote.base.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +29,7 @@ final class NestedSyntax {
                 words ->
                         switch (change(words)) {
                             case Syntax.Parsed.Operation<Field.Change<?, ?, ?>>(var change) ->
-                                    new Syntax.Parsed.Operation<>(operation.apply(change));
+                                    parsed(operation.apply(change));
                             case Syntax.Parsed.Malformed<Field.Change<?, ?, ?>>(var why) ->
                                     new Syntax.Parsed.Malformed<>(why);
                         });
@@ -34,15 +37,13 @@ final class NestedSyntax {
 
     private static Syntax.Parsed<Field.Change<?, ?, ?>> change(List<Bytes> words) {
         if (words.size() < 3) {
-            return new Syntax.Parsed.Malformed<>(
-                    "update takes a key, a type and an operation with its arguments, not %d"
-                                    .formatted(words.size())
-                            + " arguments");
+            return malformed(
+                    "update takes a key, a type and an operation with its arguments, not %d arguments",
+                    words.size());
         }
         var depth = depth(words);
         if (depth > DEEPEST_PARSED) {
-            return new Syntax.Parsed.Malformed<>(
-                    "objects lie at most %d deep in maps, not %d".formatted(Fields.DEEPEST, depth));
+            return malformed("objects lie at most %d deep in maps, not %d", Fields.DEEPEST, depth);
         }
         return field(words.get(0), words.get(1))
                 .<Syntax.Parsed<Field.Change<?, ?, ?>>>map(field -> change(field, words))
@@ -56,19 +57,18 @@ final class NestedSyntax {
             if (syntax.name().equals(name)) {
                 return switch (syntax.parse().apply(words.subList(3, words.size()))) {
                     case Syntax.Parsed.Operation<O>(var operation) ->
-                            new Syntax.Parsed.Operation<>(field.change(operation));
+                            parsed(field.change(operation));
                     case Syntax.Parsed.Malformed<O>(var why) -> new Syntax.Parsed.Malformed<>(why);
                 };
             }
         }
-        return new Syntax.Parsed.Malformed<>(
-                "%s has the operations %s, not '%s'"
-                        .formatted(
-                                field.type().name(),
-                                field.type().operations().stream()
-                                        .map(Syntax::toString)
-                                        .collect(Collectors.joining(", ")),
-                                name));
+        return malformed(
+                "%s has the operations %s, not '%s'",
+                field.type().name(),
+                field.type().operations().stream()
+                        .map(Syntax::toString)
+                        .collect(Collectors.joining(", ")),
+                name);
     }
 
     private static int depth(List<Bytes> words) {
@@ -86,10 +86,9 @@ final class NestedSyntax {
                 "resets the objects in fields, except for updates it has not seen",
                 words -> {
                     if (words.isEmpty() || words.size() % 2 == 1) {
-                        return new Syntax.Parsed.Malformed<>(
-                                "remove takes a key and a type, or several of those, not %d"
-                                                .formatted(words.size())
-                                        + " arguments");
+                        return malformed(
+                                "remove takes a key and a type, or several of those, not %d arguments",
+                                words.size());
                     }
                     var fields = new ArrayList<Field<?, ?, ?>>();
                     for (var i = 0; i < words.size(); i += 2) {
@@ -99,7 +98,7 @@ final class NestedSyntax {
                         }
                         fields.add(field.get());
                     }
-                    return new Syntax.Parsed.Operation<>(operation.apply(fields));
+                    return parsed(operation.apply(fields));
                 });
     }
 
@@ -111,13 +110,12 @@ final class NestedSyntax {
     }
 
     private static <O> Syntax.Parsed<O> unknownType(Bytes name) {
-        return new Syntax.Parsed.Malformed<>(
-                "a field has no type '%s': there are %s"
-                        .formatted(
-                                name,
-                                DataTypes.ALL.stream()
-                                        .filter(entry -> entry.type().inMaps())
-                                        .map(entry -> entry.type().name())
-                                        .collect(Collectors.joining(", "))));
+        return malformed(
+                "a field has no type '%s': there are %s",
+                name,
+                DataTypes.ALL.stream()
+                        .filter(entry -> entry.type().inMaps())
+                        .map(entry -> entry.type().name())
+                        .collect(Collectors.joining(", ")));
     }
 }

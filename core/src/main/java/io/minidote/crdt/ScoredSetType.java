@@ -1,5 +1,8 @@
 package io.minidote.crdt;
 
+import static io.minidote.crdt.Syntax.malformed;
+import static io.minidote.crdt.Syntax.parsed;
+
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
@@ -118,9 +121,10 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
                         "sets the scores of members that are not in the set; every concurrent score"
                                 + " of another kind wins",
                         Condition.IF_ABSENT),
-                new Syntax<>(
+                Syntax.of(
                         "increase",
                         "score member",
+                        "a score and a member",
                         "adds to a member's score; a new member starts at 0",
                         ScoredSetType::parseIncrease),
                 Syntax.elements(
@@ -145,9 +149,9 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     private static Syntax.Parsed<Operation> parseScores(
             String name, List<Bytes> words, Function<Map<Bytes, Score>, Operation> operation) {
         if (words.isEmpty() || words.size() % 2 == 1) {
-            return new Syntax.Parsed.Malformed<>(
-                    "%s takes a score and a member, or several of those, not %d arguments"
-                            .formatted(name, words.size()));
+            return malformed(
+                    "%s takes a score and a member, or several of those, not %d arguments",
+                    name, words.size());
         }
         var scores = new TreeMap<Bytes, Score>();
         for (var i = 0; i < words.size(); i += 2) {
@@ -157,25 +161,19 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
             }
             scores.put(words.get(i + 1), new Score(number.getAsDouble()));
         }
-        return new Syntax.Parsed.Operation<>(operation.apply(scores));
+        return parsed(operation.apply(scores));
     }
 
     private static Syntax.Parsed<Operation> parseIncrease(List<Bytes> words) {
-        if (words.size() != 2) {
-            return new Syntax.Parsed.Malformed<>(
-                    "increase takes a score and a member, not %d arguments"
-                            .formatted(words.size()));
-        }
+
         var number = words.getFirst().number();
         return number.isEmpty()
                 ? notANumber(words.getFirst())
-                : new Syntax.Parsed.Operation<>(
-                        new Operation.Increase(words.getLast(), number.getAsDouble()));
+                : parsed(new Operation.Increase(words.getLast(), number.getAsDouble()));
     }
 
     private static Syntax.Parsed<Operation> notANumber(Bytes word) {
-        return new Syntax.Parsed.Malformed<>(
-                "a score is a number such as 1, -2.5, 1e3 or inf, not '%s'".formatted(word));
+        return malformed("a score is a number such as 1, -2.5, 1e3 or inf, not '%s'", word);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.minidote.crdt;
 
+import static io.minidote.crdt.Syntax.malformed;
+import static io.minidote.crdt.Syntax.parsed;
 import static io.minidote.crdt.sequence.RunCodec.LONGEST;
 import static io.minidote.crdt.sequence.RunCodec.kind;
 import static io.minidote.crdt.sequence.RunCodec.readFirstHook;
@@ -66,57 +68,41 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
     @Override
     public List<Syntax<Operation>> operations() {
         return List.of(
-                new Syntax<>(
+                Syntax.of(
                         "insert",
                         "index element …",
+                        "an index and elements",
                         "inserts elements before the one with this index; -1 is the end",
-                        words ->
-                                words.size() < 2
-                                        ? malformed("insert", "an index and elements", words)
-                                        : at("insert", words, SequenceType::insert)),
-                new Syntax<>(
+                        words -> at("insert", words, SequenceType::insert)),
+                Syntax.of(
                         "insert_text",
                         "index text",
+                        "an index and a text",
                         "inserts the characters of a text, each as an element",
-                        words ->
-                                words.size() != 2
-                                        ? malformed("insert_text", "an index and a text", words)
-                                        : at("insert_text", words, SequenceType::insertText)),
-                new Syntax<>(
+                        words -> at("insert_text", words, SequenceType::insertText)),
+                Syntax.of(
                         "delete",
                         "index count",
+                        "an index and a count",
                         "removes up to count elements; -1 is the last",
-                        words ->
-                                words.size() != 2
-                                        ? malformed("delete", "an index and a count", words)
-                                        : at("delete", words, SequenceType::delete)),
-                new Syntax<>(
+                        words -> at("delete", words, SequenceType::delete)),
+                Syntax.of(
                         "set",
                         "index element",
+                        "an index and an element",
                         "replaces an element; -1 is the last",
-                        words ->
-                                words.size() != 2
-                                        ? malformed("set", "an index and an element", words)
-                                        : at("set", words, SequenceType::set)),
-                new Syntax<>(
+                        words -> at("set", words, SequenceType::set)),
+                Syntax.of(
                         "move",
                         "index count to",
+                        "an index, a count and an index",
                         "moves up to count elements before the one that has the index to before the"
                                 + " move; -1 is the end",
-                        words ->
-                                words.size() != 3
-                                        ? malformed("move", "an index, a count and an index", words)
-                                        : at("move", words, SequenceType::move)),
+                        words -> at("move", words, SequenceType::move)),
                 Syntax.plain(
                         "reset",
                         "removes all elements, except for inserts it has not seen",
                         new Operation.Reset()));
-    }
-
-    private static Syntax.Parsed<Operation> malformed(
-            String name, String arguments, List<Bytes> words) {
-        return new Syntax.Parsed.Malformed<>(
-                "%s takes %s, not %d arguments".formatted(name, arguments, words.size()));
     }
 
     private static Syntax.Parsed<Operation> at(
@@ -125,31 +111,25 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
             BiFunction<Long, List<Bytes>, Syntax.Parsed<Operation>> parse) {
         var index = words.getFirst().integer();
         return index.isEmpty()
-                ? new Syntax.Parsed.Malformed<>(
-                        "%s takes an integer as the index, not '%s'"
-                                .formatted(name, words.getFirst()))
+                ? malformed("%s takes an integer as the index, not '%s'", name, words.getFirst())
                 : parse.apply(index.getAsLong(), words.subList(1, words.size()));
     }
 
     private static Syntax.Parsed<Operation> insert(long index, List<Bytes> words) {
-        return new Syntax.Parsed.Operation<>(Operation.Insert.elements(index, words));
+        return parsed(Operation.Insert.elements(index, words));
     }
 
     private static Syntax.Parsed<Operation> insertText(long index, List<Bytes> words) {
-        return Elements.characters(words.getFirst())
-                .<Syntax.Parsed<Operation>>map(
-                        text -> new Syntax.Parsed.Operation<>(new Operation.Insert(index, text)))
-                .orElseGet(() ->
-                        new Syntax.Parsed.Malformed<>(
-                                "insert_text takes one or more characters in UTF-8, not '%s'"
-                                        .formatted(words.getFirst())));
+        var text = Elements.characters(words.getFirst());
+        return text.isPresent()
+                ? parsed(new Operation.Insert(index, text.get()))
+                : malformed(
+                        "insert_text takes one or more characters in UTF-8, not '%s'",
+                        words.getFirst());
     }
 
     private static Syntax.Parsed<Operation> delete(long index, List<Bytes> words) {
-        return counted(
-                "delete",
-                words,
-                count -> new Syntax.Parsed.Operation<>(new Operation.Delete(index, count)));
+        return counted("delete", words, count -> parsed(new Operation.Delete(index, count)));
     }
 
     private static Syntax.Parsed<Operation> move(long index, List<Bytes> words) {
@@ -160,9 +140,7 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
                         at(
                                 "move",
                                 words.subList(1, 2),
-                                (to, _) ->
-                                        new Syntax.Parsed.Operation<>(
-                                                new Operation.Move(index, count, to))));
+                                (to, _) -> parsed(new Operation.Move(index, count, to))));
     }
 
     private static Syntax.Parsed<Operation> counted(
@@ -170,13 +148,13 @@ final class SequenceType extends DeclaredType<Sequence, Operation, Effect> {
         OptionalLong count = words.getFirst().integer();
         return count.isPresent() && count.getAsLong() >= 0
                 ? parse.apply(count.getAsLong())
-                : new Syntax.Parsed.Malformed<>(
-                        "%s takes an integer from 0 to %d as the count, not '%s'"
-                                .formatted(name, Long.MAX_VALUE, words.getFirst()));
+                : malformed(
+                        "%s takes an integer from 0 to %d as the count, not '%s'",
+                        name, Long.MAX_VALUE, words.getFirst());
     }
 
     private static Syntax.Parsed<Operation> set(long index, List<Bytes> words) {
-        return new Syntax.Parsed.Operation<>(new Operation.Set(index, words.getFirst()));
+        return parsed(new Operation.Set(index, words.getFirst()));
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.minidote.crdt;
 
+import static io.minidote.crdt.Syntax.malformed;
+import static io.minidote.crdt.Syntax.parsed;
+
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
@@ -57,14 +60,12 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     @Override
     public List<Syntax<StreamOperation>> operations() {
         return List.of(
-                new Syntax<>(
+                Syntax.of(
                         "append",
                         "field value",
+                        "a field and a value",
                         "adds an entry with one field at the end",
-                        words ->
-                                words.size() == 2
-                                        ? operation(new StreamOperation.Append(0, words))
-                                        : malformed("append", "a field and a value", words)),
+                        words -> parsed(new StreamOperation.Append(0, words))),
                 ids("delete", "id …", "removes entries", StreamOperation.Delete::new),
                 ids(
                         "trim",
@@ -78,12 +79,10 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
                         ids -> new StreamOperation.SetLast(ids.getFirst(), OptionalLong.empty())),
                 ofGroup(
                         "create_group",
-                        "id",
                         "creates a consumer group that begins after an id",
                         StreamOperation.CreateGroup::new),
                 ofGroup(
                         "move_group",
-                        "id",
                         "lets a group begin again after an id",
                         StreamOperation.MoveGroup::new),
                 Syntax.bytes(
@@ -101,7 +100,6 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
                         StreamOperation.DeleteConsumer::new),
                 ofGroup(
                         "acknowledge",
-                        "id",
                         "acknowledges an entry",
                         (group, id) -> new StreamOperation.Acknowledge(group, List.of(id))),
                 Syntax.plain(
@@ -110,76 +108,55 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
                         new StreamOperation.Reset()));
     }
 
-    private static Syntax.Parsed<StreamOperation> operation(StreamOperation operation) {
-        return new Syntax.Parsed.Operation<>(operation);
-    }
-
-    private static Syntax.Parsed<StreamOperation> malformed(
-            String name, String expected, List<Bytes> words) {
-        return new Syntax.Parsed.Malformed<>(
-                "%s takes %s, not %d arguments".formatted(name, expected, words.size()));
-    }
-
     private static Syntax<StreamOperation> ids(
             String name,
             String arguments,
             String meaning,
             Function<List<StreamId>, StreamOperation> operation) {
-        return new Syntax<>(
+        return Syntax.of(
                 name,
+                arguments,
                 arguments,
                 meaning,
                 words -> {
-                    if (words.isEmpty() || !arguments.endsWith("…") && words.size() > 1) {
-                        return malformed(name, arguments, words);
-                    }
                     var ids = words.stream().flatMap(word -> StreamId.parse(word, 0).stream());
                     var parsed = ids.toList();
                     return parsed.size() == words.size()
-                            ? operation(operation.apply(parsed))
+                            ? parsed(operation.apply(parsed))
                             : notIds(words);
                 });
     }
 
     private static Syntax.Parsed<StreamOperation> notIds(List<Bytes> words) {
-        return new Syntax.Parsed.Malformed<>(
-                "an id is a number of milliseconds, or that, a dash and another number, not '%s'"
-                        .formatted(
-                                words.stream()
-                                        .filter(word -> StreamId.parse(word, 0).isEmpty())
-                                        .findFirst()
-                                        .orElse(Bytes.EMPTY)));
+        return malformed(
+                "an id is a number of milliseconds, or that, a dash and another number, not '%s'",
+                words.stream()
+                        .filter(word -> StreamId.parse(word, 0).isEmpty())
+                        .findFirst()
+                        .orElse(Bytes.EMPTY));
     }
 
     private static Syntax<StreamOperation> ofGroup(
-            String name,
-            String argument,
-            String meaning,
-            BiFunction<Bytes, StreamId, StreamOperation> operation) {
-        return new Syntax<>(
+            String name, String meaning, BiFunction<Bytes, StreamId, StreamOperation> operation) {
+        return Syntax.of(
                 name,
-                "group " + argument,
+                "group id",
+                "a group and an id",
                 meaning,
-                words -> {
-                    if (words.size() != 2) {
-                        return malformed(name, "a group and an id", words);
-                    }
-                    return StreamId.parse(words.getLast(), 0)
-                            .map(id -> operation(operation.apply(words.getFirst(), id)))
-                            .orElseGet(() -> notIds(words.subList(1, 2)));
-                });
+                words ->
+                        StreamId.parse(words.getLast(), 0)
+                                .map(id -> parsed(operation.apply(words.getFirst(), id)))
+                                .orElseGet(() -> notIds(words.subList(1, 2))));
     }
 
     private static Syntax<StreamOperation> ofConsumer(
             String name, String meaning, BiFunction<Bytes, Bytes, StreamOperation> operation) {
-        return new Syntax<>(
+        return Syntax.of(
                 name,
                 "group consumer",
+                "a group and a consumer",
                 meaning,
-                words ->
-                        words.size() == 2
-                                ? operation(operation.apply(words.getFirst(), words.getLast()))
-                                : malformed(name, "a group and a consumer", words));
+                words -> parsed(operation.apply(words.getFirst(), words.getLast())));
     }
 
     @Override

@@ -1,5 +1,8 @@
 package io.minidote.crdt;
 
+import static io.minidote.crdt.Syntax.malformed;
+import static io.minidote.crdt.Syntax.parsed;
+
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
@@ -71,9 +74,10 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
                         -Long.MAX_VALUE,
                         "subtracts n from an integer",
                         n -> new Operation.Increment(-n)),
-                new Syntax<>(
+                Syntax.of(
                         "increment_decimal",
                         "number",
+                        "one number",
                         "adds a number that may have a fraction to a number",
                         StringValueType::parseIncrementDecimal),
                 Syntax.bytes(
@@ -81,48 +85,42 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
                         "value",
                         "adds bytes at the end; has no effect if there are none",
                         Edit.Append::new),
-                new Syntax<>(
+                Syntax.of(
                         "set_range",
                         "offset value",
+                        "an offset and a value",
                         "overwrites the bytes from offset on",
                         StringValueType::parseSetRange),
-                new Syntax<>(
+                Syntax.of(
                         "set_bit",
                         "offset bit",
+                        "an offset and a bit",
                         "sets a bit to 0 or 1, counted from the highest of the first byte",
                         StringValueType::parseSetBit),
-                new Syntax<>(
+                Syntax.of(
                         "set_field",
                         "bits offset n",
+                        "bits, an offset and a number",
                         "writes a number over some bits from offset on; bits are i1 to i64, or u1"
                                 + " to u63",
                         StringValueType::parseSetField),
-                new Syntax<>(
+                Syntax.of(
                         "increment_field",
                         "bits offset n overflow",
+                        "bits, an offset, a number and an overflow",
                         "adds n to the number in some bits; overflow is wrap, saturate or fail",
                         StringValueType::parseIncrementField),
                 Syntax.plain("reset", "undoes everything it has seen", new Operation.Reset()));
     }
 
     private static Syntax.Parsed<Operation> parseIncrementDecimal(List<Bytes> words) {
-        if (words.size() != 1) {
-            return malformed("increment_decimal takes one number, not %d arguments", words.size());
-        }
-        return Decimal.read(words.getFirst())
-                .<Syntax.Parsed<Operation>>map(
-                        n -> new Syntax.Parsed.Operation<>(new Operation.IncrementDecimal(n)))
-                .orElseGet(() ->
-                        malformed(
-                                "a number such as 1, -2.5 or 1e3 is added, not '%s'",
-                                words.getFirst()));
+        var n = Decimal.read(words.getFirst());
+        return n.isPresent()
+                ? parsed(new Operation.IncrementDecimal(n.get()))
+                : malformed("a number such as 1, -2.5 or 1e3 is added, not '%s'", words.getFirst());
     }
 
     private static Syntax.Parsed<Operation> parseSetField(List<Bytes> words) {
-        if (words.size() != 3) {
-            return malformed(
-                    "set_field takes bits, an offset and a number, not %d arguments", words.size());
-        }
         var field = field(words);
         var n = words.getLast().integer();
         if (field.isEmpty()) {
@@ -130,16 +128,10 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
         }
         return n.isEmpty() || !field.get().fits(n.getAsLong())
                 ? malformed("a number has room in its bits, '%s' has none", words.getLast())
-                : new Syntax.Parsed.Operation<>(new Edit.SetField(field.get(), n.getAsLong()));
+                : parsed(new Edit.SetField(field.get(), n.getAsLong()));
     }
 
     private static Syntax.Parsed<Operation> parseIncrementField(List<Bytes> words) {
-        if (words.size() != 4) {
-            return malformed(
-                    "increment_field takes bits, an offset, a number and an overflow, not %d"
-                            + " arguments",
-                    words.size());
-        }
         var field = field(words);
         var n = words.get(2).integer();
         var overflow = BitField.Overflow.named(words.getLast().text());
@@ -151,8 +143,7 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
         }
         return overflow.isEmpty()
                 ? malformed("an overflow is wrap, saturate or fail, not '%s'", words.getLast())
-                : new Syntax.Parsed.Operation<>(
-                        new Edit.IncrementField(field.get(), n.getAsLong(), overflow.get()));
+                : parsed(new Edit.IncrementField(field.get(), n.getAsLong(), overflow.get()));
     }
 
     private static Optional<BitField> field(List<Bytes> words) {
@@ -169,21 +160,13 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
     }
 
     private static Syntax.Parsed<Operation> parseSetRange(List<Bytes> words) {
-        if (words.size() != 2) {
-            return malformed(
-                    "set_range takes an offset and a value, not %d arguments", words.size());
-        }
         var offset = words.getFirst().integer();
         return offset.isEmpty() || offset.getAsLong() < 0
                 ? notAnOffset(words.getFirst())
-                : new Syntax.Parsed.Operation<>(
-                        new Edit.SetRange(offset.getAsLong(), words.getLast()));
+                : parsed(new Edit.SetRange(offset.getAsLong(), words.getLast()));
     }
 
     private static Syntax.Parsed<Operation> parseSetBit(List<Bytes> words) {
-        if (words.size() != 2) {
-            return malformed("set_bit takes an offset and a bit, not %d arguments", words.size());
-        }
         var offset = words.getFirst().integer();
         var bit = words.getLast().integer();
         if (offset.isEmpty() || offset.getAsLong() < 0) {
@@ -191,16 +174,11 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
         }
         return bit.isEmpty() || bit.getAsLong() < 0 || bit.getAsLong() > 1
                 ? malformed("a bit is 0 or 1, not '%s'", words.getLast())
-                : new Syntax.Parsed.Operation<>(
-                        new Edit.SetBit(offset.getAsLong(), bit.getAsLong() == 1));
+                : parsed(new Edit.SetBit(offset.getAsLong(), bit.getAsLong() == 1));
     }
 
     private static Syntax.Parsed<Operation> notAnOffset(Bytes word) {
         return malformed("an offset is an integer from 0, not '%s'", word);
-    }
-
-    private static Syntax.Parsed<Operation> malformed(String why, Object value) {
-        return new Syntax.Parsed.Malformed<>(why.formatted(value));
     }
 
     /// A constant, because every update of a field in a map needs it.

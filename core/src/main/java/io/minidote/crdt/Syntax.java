@@ -23,6 +23,30 @@ public record Syntax<O>(
         record Malformed<O>(String why) implements Parsed<O> {}
     }
 
+    /// An operation whose number of words is checked before they are parsed.
+    ///
+    /// @param expected the arguments in words, for the message about another number of them
+    /// @param parse gets one word for each of the `arguments`, or more if they end with `…`
+    static <O> Syntax<O> of(
+            String name,
+            String arguments,
+            String expected,
+            String meaning,
+            Function<List<Bytes>, Parsed<O>> parse) {
+        var isOpen = arguments.endsWith(" …");
+        var count = arguments.split(" ").length - (isOpen ? 1 : 0);
+        return new Syntax<>(
+                name,
+                arguments,
+                meaning,
+                words ->
+                        words.size() == count || isOpen && words.size() > count
+                                ? parse.apply(words)
+                                : malformed(
+                                        "%s takes %s, not %d arguments",
+                                        name, expected, words.size()));
+    }
+
     /// An operation without arguments.
     public static <O> Syntax<O> plain(String name, String meaning, O operation) {
         return new Syntax<>(
@@ -38,16 +62,12 @@ public record Syntax<O>(
     /// An operation with one argument, any bytes.
     public static <O> Syntax<O> bytes(
             String name, String argument, String meaning, Function<Bytes, O> operation) {
-        return new Syntax<>(
+        return of(
                 name,
                 argument,
+                "one " + argument,
                 meaning,
-                words ->
-                        words.size() == 1
-                                ? new Parsed.Operation<>(operation.apply(words.getFirst()))
-                                : malformed(
-                                        "%s takes one %s, not %d arguments",
-                                        name, argument, words.size()));
+                words -> parsed(operation.apply(words.getFirst())));
     }
 
     /// An operation with one or more arguments, any bytes.
@@ -105,7 +125,11 @@ public record Syntax<O>(
         return names.get(Math.min(index, names.size() - 1)).equals("json");
     }
 
-    private static <O> Parsed<O> malformed(String why, Object... values) {
+    static <O> Parsed<O> parsed(O operation) {
+        return new Parsed.Operation<>(operation);
+    }
+
+    static <O> Parsed<O> malformed(String why, Object... values) {
         return new Parsed.Malformed<>(why.formatted(values));
     }
 
