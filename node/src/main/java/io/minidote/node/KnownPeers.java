@@ -5,7 +5,6 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.link.PeerAddress;
 import io.minidote.storage.FileDisk;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -62,30 +61,13 @@ final class KnownPeers {
     }
 
     private void write(String name, List<PeerAddress> addresses) {
+        var text = addresses.stream().map(address -> address + "\n").collect(Collectors.joining());
         folder.ifPresent(here -> {
             try {
-                replace(here, name, addresses);
+                FileDisk.in(here).replace(name, StandardCharsets.US_ASCII.encode(text));
             } catch (IOException failed) {
                 LOG.warn("the addresses of peers are not kept: {}", failed.getMessage());
             }
         });
-    }
-
-    private static void replace(Path folder, String name, List<PeerAddress> addresses)
-            throws IOException {
-        var text =
-                addresses.stream()
-                        .map(address -> address + "\n")
-                        .collect(Collectors.joining())
-                        .getBytes(StandardCharsets.US_ASCII);
-        var disk = FileDisk.in(folder);
-        var newName = name + ".new";
-        Files.deleteIfExists(folder.resolve(newName));
-        try (var file = disk.create(newName, 0)) {
-            file.write(0, ByteBuffer.wrap(text));
-            file.sync();
-        }
-        disk.rename(newName, name);
-        disk.sync();
     }
 }

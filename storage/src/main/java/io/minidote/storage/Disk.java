@@ -1,6 +1,7 @@
 package io.minidote.storage;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /// A folder of files: the only access to a disk.
@@ -20,6 +21,34 @@ public interface Disk {
     void rename(String from, String to) throws IOException;
 
     void delete(String name) throws IOException;
+
+    default void deleteIfPresent(String name) throws IOException {
+        if (list().contains(name)) {
+            delete(name);
+        }
+    }
+
+    /// The whole content of a small file.
+    default ByteBuffer read(String name) throws IOException {
+        try (var file = open(name)) {
+            var content = ByteBuffer.allocate(Math.toIntExact(file.size()));
+            file.read(0, content);
+            return content.clear();
+        }
+    }
+
+    /// Writes a small file as `name.new`, and renames it: a crash leaves the old content or the
+    /// new.
+    default void replace(String name, ByteBuffer content) throws IOException {
+        var temporary = name + ".new";
+        deleteIfPresent(temporary);
+        try (var file = create(temporary, 0)) {
+            file.write(0, content);
+            file.sync();
+        }
+        rename(temporary, name);
+        sync();
+    }
 
     /// The names of the files, ascending.
     List<String> list() throws IOException;

@@ -76,7 +76,7 @@ final class IncomingState {
     }
 
     static IncomingState create(Disk disk, Label label, int labelBytes) throws IOException {
-        delete(disk);
+        disk.deleteIfPresent(NAME);
         var file = new GrowingSnapshot(disk.create(NAME, 0), disk.path(NAME), () -> {});
         try {
             var writer = new SnapshotFormat.Writer(file, 0);
@@ -229,11 +229,5 @@ final class IncomingState {
 
     void close() throws IOException {
         file.close();
-    }
-
-    static void delete(Disk disk) throws IOException {
-        if (disk.list().contains(NAME)) {
-            disk.delete(NAME);
-        }
     }
 }

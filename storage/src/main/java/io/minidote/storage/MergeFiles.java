@@ -98,6 +98,6 @@ public final class MergeFiles implements InPlaceMerge.Source, Closeable {
         for (var chunks : opened) {
             chunks.close();
         }
-        IncomingState.delete(snapshots.disk());
+        snapshots.disk().deleteIfPresent(IncomingState.NAME);
     }
 }

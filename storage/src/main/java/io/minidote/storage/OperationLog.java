@@ -152,7 +152,7 @@ public final class OperationLog implements Closeable {
             segments.begin(appended, false);
         } else {
             checkEnd(fromIndex, clock);
-            segments.deleteUnusedSpare();
+            disk.deleteIfPresent(Segments.SPARE);
             stoppedCleanly = found.stoppedCleanly();
             found.repair();
             origins.numberAsIn(segments.last());

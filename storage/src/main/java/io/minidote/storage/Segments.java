@@ -146,18 +146,11 @@ final class Segments {
 
     /// Makes the spare, which must not exist. Throws [DiskFull] if there is no room for it.
     void allocateSpare() throws IOException {
-        deleteUnusedSpare(); // half made when something failed
+        disk.deleteIfPresent(SPARE); // half made when something failed
         var file = disk.create(SPARE, options.segmentBytes());
         file.sync();
         disk.sync();
         spare = Optional.of(file);
-    }
-
-    /// Deletes the file of a spare that an earlier run or a failure left on the disk.
-    void deleteUnusedSpare() throws IOException {
-        if (disk.list().contains(SPARE)) {
-            disk.delete(SPARE);
-        }
     }
 
     /// Deletes the spare; returns whether there was one.

@@ -103,9 +103,7 @@ public final class SnapshotDraft {
     /// Deletes the file, and ignores further objects.
     public void drop() throws IOException {
         close();
-        if (disk.list().contains(name)) {
-            disk.delete(name);
-        }
+        disk.deleteIfPresent(name);
     }
 
     private void close() throws IOException {

@@ -53,18 +53,14 @@ public final class Snapshots {
     public void write(long logIndex, Consumer<SavedCodec.Sink> source) throws IOException {
         var name = SnapshotFormat.fileName(logIndex);
         var temporary = name + TEMPORARY;
-        if (disk.list().contains(temporary)) {
-            disk.delete(temporary);
-        }
+        disk.deleteIfPresent(temporary);
         try {
             try (var file = disk.create(temporary, 0)) {
                 writeTo(file, logIndex, source);
                 file.sync();
             }
         } catch (IOException | RuntimeException failed) {
-            if (disk.list().contains(temporary)) {
-                disk.delete(temporary);
-            }
+            disk.deleteIfPresent(temporary);
             throw failed;
         }
         disk.rename(temporary, name);
@@ -84,8 +80,8 @@ public final class Snapshots {
     }
 
     /// The state of a peer, after its transfer is complete.
-    public StoredSnapshot received() throws IOException {
-        return new StoredSnapshot(disk, IncomingState.NAME, 0, size(IncomingState.NAME));
+    public StoredSnapshot received() {
+        return new StoredSnapshot(disk, IncomingState.NAME, 0);
     }
 
     /// Deletes the snapshots that are needed neither for a start nor as history.
@@ -159,8 +155,8 @@ public final class Snapshots {
         return all;
     }
 
-    StoredSnapshot stored(String name) throws IOException {
-        return new StoredSnapshot(disk, name, SnapshotFormat.logIndex(name), size(name));
+    StoredSnapshot stored(String name) {
+        return new StoredSnapshot(disk, name, SnapshotFormat.logIndex(name));
     }
 
     /// Bytes of all snapshots on disk.

@@ -76,14 +76,7 @@ public final class StablePoints {
     }
 
     private static ByteBuffer content(Disk disk, String name) throws IOException {
-        if (!disk.list().contains(name)) {
-            return ByteBuffer.allocate(0);
-        }
-        try (var file = disk.open(name)) {
-            var content = ByteBuffer.allocate(Math.toIntExact(file.size()));
-            file.read(0, content);
-            return content.clear();
-        }
+        return disk.list().contains(name) ? disk.read(name) : ByteBuffer.allocate(0);
     }
 
     /// @return the position of the first point that is damaged or not accepted

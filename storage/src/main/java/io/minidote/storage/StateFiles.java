@@ -124,7 +124,7 @@ public final class StateFiles {
             case Action.DropState() ->
                     receive(() -> {
                         closeIncoming();
-                        IncomingState.delete(disk);
+                        disk.deleteIfPresent(IncomingState.NAME);
                     });
         }
     }

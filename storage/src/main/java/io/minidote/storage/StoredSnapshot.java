@@ -18,23 +18,16 @@ public final class StoredSnapshot {
     private final Disk disk;
     private final String name;
     private final long logIndex;
-    private final long bytes;
 
-    StoredSnapshot(Disk disk, String name, long logIndex, long bytes) {
+    StoredSnapshot(Disk disk, String name, long logIndex) {
         this.disk = disk;
         this.name = name;
         this.logIndex = logIndex;
-        this.bytes = bytes;
     }
 
     /// The number of frames that the snapshot contains; a replay continues after them.
     public long logIndex() {
         return logIndex;
-    }
-
-    /// The size of the file.
-    public long bytes() {
-        return bytes;
     }
 
     public String path() {

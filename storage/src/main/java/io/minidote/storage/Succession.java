@@ -38,11 +38,7 @@ public final class Succession {
         if (!disk.list().contains(IDENTITY)) {
             return Optional.empty();
         }
-        try (var file = disk.open(IDENTITY)) {
-            var bytes = ByteBuffer.allocate((int) file.size());
-            file.read(0, bytes);
-            return Optional.of(Identity.parse(disk.path(IDENTITY), bytes.array()));
-        }
+        return Optional.of(Identity.parse(disk.path(IDENTITY), disk.read(IDENTITY).array()));
     }
 
     /// Continues the identity of the directory, or begins with `first`.
@@ -71,15 +67,7 @@ public final class Succession {
     }
 
     private static void write(Disk disk, Identity next) throws IOException {
-        if (disk.list().contains(NEW_IDENTITY)) {
-            disk.delete(NEW_IDENTITY);
-        }
-        try (var file = disk.create(NEW_IDENTITY, 0)) {
-            file.write(0, ByteBuffer.wrap(next.text().getBytes(StandardCharsets.UTF_8)));
-            file.sync();
-        }
-        disk.rename(NEW_IDENTITY, IDENTITY);
-        disk.sync();
+        disk.replace(IDENTITY, ByteBuffer.wrap(next.text().getBytes(StandardCharsets.UTF_8)));
     }
 
     /// Makes the data that of a new replica with the same name, in the directory as this machine

@@ -14,7 +14,6 @@ import java.util.List;
 public final class TimeMarks {
 
     private static final String NAME = "times";
-    private static final String TEMPORARY = NAME + ".new";
 
     private static final int CONTENT = 28;
     private static final int RECORD = CONTENT + Integer.BYTES;
@@ -45,11 +44,7 @@ public final class TimeMarks {
     public static TimeMarks open(Disk disk, long appended) throws IOException {
         var opened = new TimeMarks(disk);
         if (disk.list().contains(NAME)) {
-            try (var file = disk.open(NAME)) {
-                var content = ByteBuffer.allocate(Math.toIntExact(file.size()));
-                file.read(0, content);
-                opened.read(content.clear(), appended);
-            }
+            opened.read(disk.read(NAME), appended);
         }
         return opened;
     }
@@ -171,15 +166,7 @@ public final class TimeMarks {
 
     private void rewrite() throws IOException {
         isWhole = false;
-        if (disk.list().contains(TEMPORARY)) {
-            disk.delete(TEMPORARY);
-        }
-        try (var file = disk.create(TEMPORARY, 0)) {
-            file.write(0, bytes(marks));
-            file.sync();
-        }
-        disk.rename(TEMPORARY, NAME);
-        disk.sync();
+        disk.replace(NAME, bytes(marks));
         records = marks.size();
         isWhole = true;
         isSynced = true;

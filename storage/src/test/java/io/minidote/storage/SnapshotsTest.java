@@ -165,12 +165,11 @@ class SnapshotsTest {
     void progressEndsAtTheSize() throws IOException {
         write(10, "ten");
         var told = new ArrayList<Long>();
+        var snapshots = Snapshots.open(disk);
         var snapshot =
-                Snapshots.open(disk)
-                        .newest(0, broken::add, (done, of) -> told.add(of - done))
-                        .orElseThrow();
+                snapshots.newest(0, broken::add, (done, of) -> told.add(of - done)).orElseThrow();
         assertThat(told).last().isEqualTo(0L);
-        assertThat(snapshot.bytes()).isEqualTo(Files.size(Path.of(snapshot.path())));
+        assertThat(snapshots.newestBytes()).isEqualTo(Files.size(Path.of(snapshot.path())));
     }
 
     @Test
