@@ -68,10 +68,6 @@ final class Records {
             return (int) first & 0xFF;
         }
 
-        int mark() {
-            return (int) first >>> 8 & 0xFF;
-        }
-
         int previous() {
             return (int) (second >>> 32);
         }

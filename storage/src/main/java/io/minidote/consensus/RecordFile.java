@@ -3,6 +3,7 @@ package io.minidote.consensus;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.MalformedBytes;
+import io.minidote.storage.Checksums;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFile;
@@ -117,7 +118,7 @@ final class RecordFile implements Closeable {
                     throw damaged(disk, at, "the file has lost its end");
                 }
                 var content = read(file, at + HEADER, length);
-                if (length == 0 || header.getInt(4) != checksum(content)) {
+                if (length == 0 || header.getInt(4) != Checksums.of(content)) {
                     if (at == 0 || hasHeader(file, next)) {
                         throw damaged(disk, at, "a synced record has a wrong checksum");
                     }
@@ -170,20 +171,9 @@ final class RecordFile implements Closeable {
 
     /// Never 0, so that unwritten room holds no header.
     private static int checksum(long offset, int length, int ofContent) {
-        var checksum =
-                checksum(
-                        ByteBuffer.allocate(16)
-                                .putLong(offset)
-                                .putInt(length)
-                                .putInt(ofContent)
-                                .flip());
+        var header = ByteBuffer.allocate(16).putLong(offset).putInt(length).putInt(ofContent);
+        var checksum = Checksums.of(header.flip());
         return checksum == 0 ? 1 : checksum;
-    }
-
-    private static int checksum(ByteBuffer bytes) {
-        var crc = new CRC32C();
-        crc.update(bytes);
-        return (int) crc.getValue();
     }
 
     @Override

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
 /// The CRC32C checksums of data on disk.
-final class Checksums {
+public final class Checksums {
 
     private Checksums() {}
 
@@ -15,12 +15,21 @@ final class Checksums {
     }
 
     /// The checksum of all buffers, one behind the other.
-    static int of(ByteBuffer... buffers) {
+    public static int of(ByteBuffer... buffers) {
         var crc = new CRC32C();
         for (var buffer : buffers) {
             crc.update(buffer);
         }
         return (int) crc.getValue();
+    }
+
+    /// A checksum that has taken in the eight bytes of `number`.
+    static CRC32C beginningWith(long number) {
+        var crc = new CRC32C();
+        for (var shift = 56; shift >= 0; shift -= 8) {
+            crc.update((int) (number >>> shift));
+        }
+        return crc;
     }
 
     static String differ(String what, int stored, int computed) {

@@ -20,7 +20,7 @@ final class ChunkCursor {
         this.path = path;
         this.number = number;
         this.extent = extent;
-        crc = SnapshotFormat.beginChecksum(number);
+        crc = Checksums.beginningWith(number);
     }
 
     boolean hasNext() {

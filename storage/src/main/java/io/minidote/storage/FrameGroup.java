@@ -1,6 +1,10 @@
 package io.minidote.storage;
 
-import java.util.zip.CRC32C;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 
 /// The unit of writing: a header of 40 bytes, and frames up to the next multiple of 8.
 ///
@@ -30,16 +34,15 @@ record FrameGroup(
         final int magic;
 
         Kind(String letters) {
-            var magic = 0;
-            for (var i = 0; i < 4; i++) {
-                magic = magic << 8 | letters.charAt(i);
-            }
-            this.magic = magic;
+            magic = ByteBuffer.wrap(letters.getBytes(StandardCharsets.US_ASCII)).getInt();
         }
     }
 
     static final int HEADER = 40;
     static final int ALIGNMENT = 8;
+
+    private static final VarHandle INTS =
+            MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
 
     int end() {
         return offset + HEADER + padded(payloadLength);
@@ -51,16 +54,16 @@ record FrameGroup(
 
     /// Writes the header into the first 40 bytes of `buffer`.
     void encode(byte[] buffer, long salt, int segment) {
-        putInt(buffer, 0, kind.magic);
-        putInt(buffer, 8, offset);
-        putInt(buffer, 12, payloadLength);
-        putInt(buffer, 16, payloadChecksum);
-        putInt(buffer, 20, frames);
-        putInt(buffer, 24, synced);
-        putInt(buffer, 28, (int) (index >>> 32));
-        putInt(buffer, 32, (int) index);
-        putInt(buffer, 36, segment);
-        putInt(buffer, 4, checksum(buffer, 0, salt));
+        INTS.set(buffer, 0, kind.magic);
+        INTS.set(buffer, 8, offset);
+        INTS.set(buffer, 12, payloadLength);
+        INTS.set(buffer, 16, payloadChecksum);
+        INTS.set(buffer, 20, frames);
+        INTS.set(buffer, 24, synced);
+        INTS.set(buffer, 28, (int) (index >>> 32));
+        INTS.set(buffer, 32, (int) index);
+        INTS.set(buffer, 36, segment);
+        INTS.set(buffer, 4, checksum(buffer, 0, salt));
     }
 
     /// Whether a group may begin at `at`: a quick check before [#decode].
@@ -117,26 +120,13 @@ record FrameGroup(
     }
 
     private static int checksum(byte[] buffer, int at, long salt) {
-        var crc = new CRC32C();
-        for (var shift = 56; shift >= 0; shift -= 8) {
-            crc.update((int) (salt >>> shift));
-        }
+        var crc = Checksums.beginningWith(salt);
         crc.update(buffer, at, 4);
         crc.update(buffer, at + 8, HEADER - 8);
         return (int) crc.getValue();
     }
 
-    private static void putInt(byte[] buffer, int at, int value) {
-        buffer[at] = (byte) (value >>> 24);
-        buffer[at + 1] = (byte) (value >>> 16);
-        buffer[at + 2] = (byte) (value >>> 8);
-        buffer[at + 3] = (byte) value;
-    }
-
     private static int getInt(byte[] buffer, int at) {
-        return buffer[at] << 24
-                | (buffer[at + 1] & 0xFF) << 16
-                | (buffer[at + 2] & 0xFF) << 8
-                | buffer[at + 3] & 0xFF;
+        return (int) INTS.get(buffer, at);
     }
 }

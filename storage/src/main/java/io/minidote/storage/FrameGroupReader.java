@@ -24,7 +24,11 @@ final class FrameGroupReader {
     sealed interface Found {
         /// @param bytes the buffer with its frames, from `from` to `to`, until the next group is
         ///   read
-        record Whole(FrameGroup group, byte[] bytes, int from, int to) implements Found {}
+        record Whole(FrameGroup group, byte[] bytes, int from, int to) implements Found {
+            FrameCursor frames() {
+                return new FrameCursor(bytes, from, to);
+            }
+        }
 
         record Broken(String why) implements Found {}
     }
@@ -53,6 +57,14 @@ final class FrameGroupReader {
                                 Checksums.differ(
                                         "the group's frames", group.payloadChecksum(), computed));
             }
+        };
+    }
+
+    /// The group at `offset`, which has been found whole before.
+    Found.Whole whole(int offset, int limit, String path) throws IOException {
+        return switch (at(offset, limit)) {
+            case Found.Whole whole -> whole;
+            case Found.Broken(var why) -> throw new CorruptFile(path, offset, why);
         };
     }
 

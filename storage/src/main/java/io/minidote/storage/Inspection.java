@@ -137,7 +137,7 @@ public final class Inspection {
         line(
                 "  @%d group of %d frames, %d bytes, synced before %d",
                 group.offset(), group.frames(), group.payloadLength(), group.synced());
-        var cursor = new FrameCursor(whole.bytes(), whole.from(), whole.to());
+        var cursor = whole.frames();
         var index = group.index();
         try {
             while (cursor.next()) {

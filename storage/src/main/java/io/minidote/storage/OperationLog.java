@@ -152,6 +152,7 @@ public final class OperationLog implements Closeable {
             segments.begin(appended, false);
         } else {
             checkEnd(fromIndex, clock);
+            // An earlier run or a failure may have left a spare.
             disk.deleteIfPresent(Segments.SPARE);
             stoppedCleanly = found.stoppedCleanly();
             found.repair();
@@ -167,18 +168,18 @@ public final class OperationLog implements Closeable {
     private void checkEnd(long fromIndex, VectorClock clock) throws CorruptFile {
         var last = segments.last();
         if (fromIndex > appended + 1) {
-            throw new CorruptFile(
-                    last.path,
+            throw last.damagedAt(
                     last.end,
-                    "the log ends after %d frames, but a snapshot was made of %d"
-                            .formatted(appended, fromIndex));
+                    "the log ends after %d frames, but a snapshot was made of %d",
+                    appended,
+                    fromIndex);
         }
         if (fromIndex > appended && !clock.covers(clock())) {
-            throw new CorruptFile(
-                    last.path,
+            throw last.damagedAt(
                     last.end,
-                    "the log ends with %s, but a snapshot of one frame more has %s"
-                            .formatted(clock(), clock));
+                    "the log ends with %s, but a snapshot of one frame more has %s",
+                    clock(),
+                    clock);
         }
     }
 

@@ -64,23 +64,18 @@ final class Reading {
         var reader = new FrameGroupReader(segment.file, segment.header, WINDOW);
         var offset = index.offsetFor(counter);
         while (offset < limit) {
-            switch (reader.at(offset, limit)) {
-                case FrameGroupReader.Found.Broken(var why) ->
-                        throw new CorruptFile(segment.path, offset, why);
-                case FrameGroupReader.Found.Whole whole -> {
-                    if (!collect(segment, whole, index.number())) {
-                        return false;
-                    }
-                    offset = index.from(whole.group().end());
-                }
+            var whole = reader.whole(offset, limit, segment.path);
+            if (!collect(segment, whole, index.number())) {
+                return false;
             }
+            offset = index.from(whole.group().end());
         }
         return true;
     }
 
     private boolean collect(Segment segment, FrameGroupReader.Found.Whole whole, int number)
             throws CorruptFile {
-        var cursor = new FrameCursor(whole.bytes(), whole.from(), whole.to());
+        var cursor = whole.frames();
         try {
             while (cursor.next()) {
                 var mine =
@@ -99,8 +94,7 @@ final class Reading {
                 bytesLeft -= cursor.length();
             }
         } catch (MalformedBytes malformed) {
-            throw new CorruptFile(
-                    segment.path, whole.group().offset(), String.valueOf(malformed.getMessage()));
+            throw segment.damagedAt(whole.group().offset(), malformed);
         }
         return true;
     }

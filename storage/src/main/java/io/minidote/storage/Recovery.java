@@ -123,14 +123,14 @@ final class Recovery {
         var number = segments.getFirst().header.number();
         for (var segment : segments) {
             if (segment.header.number() != number) {
-                throw new CorruptFile(
-                        segment.path,
+                throw segment.damagedAt(
                         0,
-                        "this is segment %d, segment %d should be here"
-                                .formatted(segment.header.number(), number));
+                        "this is segment %d, segment %d should be here",
+                        segment.header.number(),
+                        number);
             }
             if (!disk.path(SegmentHeader.fileName(number)).equals(segment.path)) {
-                throw new CorruptFile(segment.path, 0, "segment " + number + " under a wrong name");
+                throw segment.damagedAt(0, "segment %d under a wrong name", number);
             }
             number++;
         }
@@ -147,11 +147,13 @@ final class Recovery {
                         ? header.firstIndex() == index + 1 && had.covers(clock)
                         : header.firstIndex() == index && had.equals(clock);
         if (!goesOn) {
-            throw new CorruptFile(
-                    segment.path,
+            throw segment.damagedAt(
                     0,
-                    "it goes on after %d frames %s, the segments before it hold %d frames %s"
-                            .formatted(header.firstIndex(), had, index, clock));
+                    "it goes on after %d frames %s, the segments before it hold %d frames %s",
+                    header.firstIndex(),
+                    had,
+                    index,
+                    clock);
         }
         index = header.firstIndex();
         origins.jumpTo(had);
@@ -169,20 +171,19 @@ final class Recovery {
                                 && whole.group().index() == index ->
                         replayGroup(segment, whole);
                 case FrameGroupReader.Found.Whole whole ->
-                        throw new CorruptFile(
-                                segment.path,
+                        throw segment.damagedAt(
                                 segment.end,
-                                "%s with index %d where frame %d was"
-                                        .formatted(
-                                                whole.group().kind(),
-                                                whole.group().index(),
-                                                index));
+                                "%s with index %d where frame %d was",
+                                whole.group().kind(),
+                                whole.group().index(),
+                                index);
                 case FrameGroupReader.Found.Broken(var why) ->
-                        throw new CorruptFile(
-                                segment.path,
+                        throw segment.damagedAt(
                                 segment.end,
-                                "%s; frame %d was here, the next segment begins at frame %d"
-                                        .formatted(why, index, next.firstIndex()));
+                                "%s; frame %d was here, the next segment begins at frame %d",
+                                why,
+                                index,
+                                next.firstIndex());
             }
             progress.at(done + segment.end, total);
         }
@@ -239,25 +240,24 @@ final class Recovery {
                     found instanceof FrameGroupReader.Found.Broken(var broken)
                             ? broken
                             : "the log ends";
-            throw new CorruptFile(
-                    segment.path,
+            throw segment.damagedAt(
                     segment.end,
-                    "%s; the group at byte %d was written when everything before byte %d was on disk"
-                            .formatted(why, remains.by(), remains.vouched()));
+                    "%s; the group at byte %d was written when everything before byte %d was on disk",
+                    why,
+                    remains.by(),
+                    remains.vouched());
         }
     }
 
     private void replayGroup(Segment segment, FrameGroupReader.Found.Whole whole)
             throws CorruptFile {
         var group = whole.group();
-        var cursor = new FrameCursor(whole.bytes(), whole.from(), whole.to());
+        var cursor = whole.frames();
         try {
             for (var i = 0; i < group.frames(); i++) {
                 if (!cursor.next()) {
-                    throw new CorruptFile(
-                            segment.path,
-                            group.offset(),
-                            "%d frames in a group of %d".formatted(i, group.frames()));
+                    throw segment.damagedAt(
+                            group.offset(), "%d frames in a group of %d", i, group.frames());
                 }
                 var number = cursor.number();
                 if (number == 0) {
@@ -265,16 +265,16 @@ final class Recovery {
                     number = segment.numbered.size();
                 }
                 if (number > segment.numbered.size()) {
-                    throw new CorruptFile(
-                            segment.path, group.offset(), "nobody has the number " + number);
+                    throw segment.damagedAt(group.offset(), "nobody has the number %d", number);
                 }
                 var origin = origins.of(segment.numbered.get(number - 1));
                 if (cursor.counter() != origin.last + 1) {
-                    throw new CorruptFile(
-                            segment.path,
+                    throw segment.damagedAt(
                             group.offset(),
-                            "%s:%d after %d"
-                                    .formatted(origin.replica, cursor.counter(), origin.last));
+                            "%s:%d after %d",
+                            origin.replica,
+                            cursor.counter(),
+                            origin.last);
                 }
                 origin.last += cursor.dots();
                 segment.indexed(origin.replica).add(number, cursor.counter(), group.offset());
@@ -284,14 +284,13 @@ final class Recovery {
                 index++;
             }
             if (cursor.next()) {
-                throw new CorruptFile(
-                        segment.path,
+                throw segment.damagedAt(
                         group.offset(),
-                        "more than %d frames in a group of so many".formatted(group.frames()));
+                        "more than %d frames in a group of so many",
+                        group.frames());
             }
         } catch (MalformedBytes malformed) {
-            throw new CorruptFile(
-                    segment.path, group.offset(), String.valueOf(malformed.getMessage()));
+            throw segment.damagedAt(group.offset(), malformed);
         }
         segment.end = group.end();
     }

@@ -1,5 +1,6 @@
 package io.minidote.storage;
 
+import io.minidote.base.MalformedBytes;
 import io.minidote.clock.ReplicaId;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -66,6 +67,14 @@ final class Segment {
     /// Free bytes for groups. There is always room for a mark after them.
     int room() {
         return header.size() - FrameGroup.HEADER - end;
+    }
+
+    CorruptFile damagedAt(long offset, String why, Object... values) {
+        return new CorruptFile(path, offset, why.formatted(values));
+    }
+
+    CorruptFile damagedAt(long offset, MalformedBytes malformed) {
+        return new CorruptFile(path, offset, String.valueOf(malformed.getMessage()));
     }
 
     /// Syncs the file. The system reports a failed write to one sync only: another one at the same

@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /// The beginning of a segment: its position in the log, and the log's clock at that time.
 ///
@@ -189,9 +188,6 @@ record SegmentHeader(
     }
 
     private static int checksum(byte[] start, byte[] body) {
-        var crc = new CRC32C();
-        crc.update(start);
-        crc.update(body);
-        return (int) crc.getValue();
+        return Checksums.of(ByteBuffer.wrap(start), ByteBuffer.wrap(body));
     }
 }

@@ -49,17 +49,9 @@ final class SnapshotFormat {
 
     /// The checksum of a chunk. It includes its number, so that exchanged chunks are detected.
     private static int checksum(long number, ByteBuffer chunk) {
-        var crc = beginChecksum(number);
+        var crc = Checksums.beginningWith(number);
         crc.update(chunk);
         return (int) crc.getValue();
-    }
-
-    static CRC32C beginChecksum(long number) {
-        var crc = new CRC32C();
-        for (var shift = 56; shift >= 0; shift -= 8) {
-            crc.update((int) (number >>> shift));
-        }
-        return crc;
     }
 
     private static int checksum(ByteWriter writer) {
@@ -112,7 +104,7 @@ final class SnapshotFormat {
         /// The bytes of the next chunk that are written, and their checksum.
         private int early;
 
-        private CRC32C crc = beginChecksum(0);
+        private CRC32C crc = Checksums.beginningWith(0);
 
         Writer(DiskFile file, long logIndex) throws IOException {
             this.file = file;
@@ -130,7 +122,7 @@ final class SnapshotFormat {
             position = first.getLast().end();
             chunks = first.size();
             payload = first.stream().mapToLong(Extent::length).sum();
-            crc = beginChecksum(chunks);
+            crc = Checksums.beginningWith(chunks);
         }
 
         /// Writes a piece of the next chunk, whose header follows when its length is known.
@@ -200,7 +192,7 @@ final class SnapshotFormat {
             position = end;
             payload += length;
             early = 0;
-            crc = beginChecksum(++chunks);
+            crc = Checksums.beginningWith(++chunks);
         }
 
         void finish() throws IOException {

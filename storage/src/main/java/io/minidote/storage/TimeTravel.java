@@ -51,7 +51,6 @@ public final class TimeTravel {
     private final Scope scope;
     private final LongPredicate fits;
 
-    private Optional<Found> found = Optional.empty();
     private boolean isTooLarge;
 
     private TimeTravel(
@@ -83,9 +82,9 @@ public final class TimeTravel {
             throws IOException {
         for (var tries = 1; ; tries++) {
             try {
-                var travel = new TimeTravel(log, snapshots, times, then, scope, fits);
-                if (travel.begin()) {
-                    return travel.found.orElseThrow();
+                var found = new TimeTravel(log, snapshots, times, then, scope, fits).begin();
+                if (found.isPresent()) {
+                    return found.get();
                 }
             } catch (UncheckedIOException wrapped) {
                 throw Objects.requireNonNull(wrapped.getCause());
@@ -100,8 +99,8 @@ public final class TimeTravel {
         }
     }
 
-    /// Makes one attempt. Returns whether it has a result; if not, its files were pruned meanwhile.
-    private boolean begin() throws IOException {
+    /// Makes one attempt. It has no result if its files were pruned meanwhile.
+    private Optional<Found> begin() throws IOException {
         var from = log.replayableFrom();
         var oldest = SavedState.NOTHING;
         var damaged = Optional.<CorruptFile>empty();
@@ -124,41 +123,37 @@ public final class TimeTravel {
         if (damaged.isPresent()) {
             throw damaged.get();
         }
-        return end(new Found.TooEarly(oldest.view().clock(), times.shownAt(oldest)));
+        return Optional.of(new Found.TooEarly(oldest.view().clock(), times.shownAt(oldest)));
     }
 
-    private boolean end(Found found) {
-        this.found = Optional.of(found);
-        return true;
-    }
-
-    private boolean read(StoredSnapshot stored) throws IOException {
+    private Optional<Found> read(StoredSnapshot stored) throws IOException {
         var reader = new SavedCodec.Reader(scope);
         try (var chunks = stored.chunks(Progress.SILENT)) {
             while (chunks.into(reader)) {
                 if (!fits.test(reader.weight())) {
-                    return end(new Found.TooLarge());
+                    return Optional.of(new Found.TooLarge());
                 }
             }
         }
         return goOn(reader.finish());
     }
 
-    private boolean goOn(SavedState saved) throws IOException {
+    private Optional<Found> goOn(SavedState saved) throws IOException {
         var retracing = new PointInTimeReplay(saved, then, scope, times);
         if (!retracing.isDone() && !log.visit(saved.appends(), frame -> visit(retracing, frame))) {
-            return false;
+            return Optional.empty();
         }
         if (retracing.refusal().isPresent()) {
-            return end(new Found.Never(retracing.refusal().get()));
+            return Optional.of(new Found.Never(retracing.refusal().get()));
         }
         if (isTooLarge) {
-            return end(new Found.TooLarge());
+            return Optional.of(new Found.TooLarge());
         }
         var lacking = retracing.lacking();
         return lacking.isEmpty()
-                ? end(new Found.Seen(retracing.view()))
-                : end(new Found.Never("the clock has %s, which is not here".formatted(lacking)));
+                ? Optional.of(new Found.Seen(retracing.view()))
+                : Optional.of(
+                        new Found.Never("the clock has %s, which is not here".formatted(lacking)));
     }
 
     private boolean visit(PointInTimeReplay retracing, Frame frame) {

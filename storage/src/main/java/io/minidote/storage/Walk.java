@@ -59,27 +59,20 @@ final class Walk {
         var numbered = new ArrayList<ReplicaId>();
         segment.header.origins().forEach(origin -> numbered.add(origin.replica()));
         for (var offset = segment.header.length(); offset < limit; ) {
-            switch (reader.at(offset, limit)) {
-                case FrameGroupReader.Found.Broken(var why) ->
-                        throw new CorruptFile(segment.path, offset, why);
-                case FrameGroupReader.Found.Whole whole -> {
-                    var cursor = new FrameCursor(whole.bytes(), whole.from(), whole.to());
-                    try {
-                        while (cursor.next()) {
-                            numbered.addAll(cursor.newcomer());
-                            var number = cursor.number() == 0 ? numbered.size() : cursor.number();
-                            if (index++ >= from
-                                    && !visit.test(cursor.frame(numbered.get(number - 1)))) {
-                                return false;
-                            }
-                        }
-                    } catch (MalformedBytes malformed) {
-                        throw new CorruptFile(
-                                segment.path, offset, String.valueOf(malformed.getMessage()));
+            var whole = reader.whole(offset, limit, segment.path);
+            var cursor = whole.frames();
+            try {
+                while (cursor.next()) {
+                    numbered.addAll(cursor.newcomer());
+                    var number = cursor.number() == 0 ? numbered.size() : cursor.number();
+                    if (index++ >= from && !visit.test(cursor.frame(numbered.get(number - 1)))) {
+                        return false;
                     }
-                    offset = whole.group().end();
                 }
+            } catch (MalformedBytes malformed) {
+                throw segment.damagedAt(offset, malformed);
             }
+            offset = whole.group().end();
         }
         return true;
     }
