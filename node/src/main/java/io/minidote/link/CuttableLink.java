@@ -85,11 +85,6 @@ public final class CuttableLink implements Link {
     }
 
     @Override
-    public boolean send(String peer, Bytes message) {
-        return send(peer, message, Priority.BULK);
-    }
-
-    @Override
     public boolean send(String peer, Bytes message, Priority priority) {
         if (cut.contains(peer)) {
             lost.incrementAndGet();

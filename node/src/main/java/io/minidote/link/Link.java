@@ -22,14 +22,15 @@ public interface Link extends AutoCloseable {
     /// Hands a message over for `peer` and never blocks. False when it was not taken: there is no
     /// such peer, the link is not running, or the peer's queue has no room. That is counted.
     ///
-    /// Taken does not mean received. Messages wait in the queue while a peer cannot be reached.
+    /// Taken does not mean received. Messages wait in the queue while a peer cannot be reached. A
+    /// link may ignore the priority.
     ///
     /// @throws IllegalArgumentException when the message is larger than [LinkOptions#maxMessage]
-    boolean send(String peer, Bytes message);
+    boolean send(String peer, Bytes message, Priority priority);
 
-    /// The same with a priority other than [Priority#BULK]. A link may ignore it.
-    default boolean send(String peer, Bytes message, Priority priority) {
-        return send(peer, message);
+    /// The same with [Priority#BULK].
+    default boolean send(String peer, Bytes message) {
+        return send(peer, message, Priority.BULK);
     }
 
     LinkStatus status();

@@ -1,5 +1,6 @@
 package io.minidote.link;
 
+import io.minidote.base.Bytes;
 import io.minidote.base.Durations;
 import java.time.Duration;
 import java.util.List;
@@ -19,10 +20,6 @@ import java.util.TreeSet;
 /// @param maxMessage in bytes, follows from `limit.transaction` and `limit.message`; a larger
 ///   message is neither sent nor received
 /// @param queueBytes what may wait for one peer
-/// @param beat how often a peer hears from us when there is nothing else to say
-/// @param silence how long a peer may be silent before it counts as disconnected
-/// @param forgetAfter how long a peer that was learnt of may be silent before it is forgotten,
-///   unless it is a member
 /// @param tls what it needs to speak TLS with its peers, as all of them do or none
 public record LinkOptions(
         PeerAddress self,
@@ -33,10 +30,31 @@ public record LinkOptions(
         int maxPeers,
         int maxMessage,
         long queueBytes,
-        Duration beat,
-        Duration silence,
-        Duration forgetAfter,
+        Pace pace,
         Optional<TlsFiles> tls) {
+
+    /// @param beat how often a peer hears from us when there is nothing else to say
+    /// @param silence how long a peer may be silent before it counts as disconnected
+    /// @param forgetAfter how long a peer that was learnt of may be silent before it is forgotten,
+    ///   unless it is a member
+    public record Pace(Duration beat, Duration silence, Duration forgetAfter) {
+        public Pace {
+            require(
+                    beat.isPositive(),
+                    "the time between two heartbeats is %s; it must be more than nothing",
+                    beat);
+            require(
+                    silence.compareTo(Durations.times(beat, 2)) >= 0,
+                    "a peer counts as disconnected after %s; that must be at least twice the time between two heartbeats, %s",
+                    silence,
+                    beat);
+            require(
+                    forgetAfter.compareTo(silence) >= 0,
+                    "a silent peer is forgotten after %s; that must not be before it counts as disconnected, after %s",
+                    forgetAfter,
+                    silence);
+        }
+    }
 
     public static final int DEFAULT_MAX_PEERS = 256;
     public static final int DEFAULT_MAX_MESSAGE = 16 << 20;
@@ -82,20 +100,6 @@ public record LinkOptions(
                 queueBytes,
                 maxMessage,
                 SendQueue.OVERHEAD);
-        require(
-                beat.isPositive(),
-                "the time between two heartbeats is %s; it must be more than nothing",
-                beat);
-        require(
-                silence.compareTo(Durations.times(beat, 2)) >= 0,
-                "a peer counts as disconnected after %s; that must be at least twice the time between two heartbeats, %s",
-                silence,
-                beat);
-        require(
-                forgetAfter.compareTo(silence) >= 0,
-                "a silent peer is forgotten after %s; that must not be before it counts as disconnected, after %s",
-                forgetAfter,
-                silence);
     }
 
     /// With the usual limits: 256 peers, messages of 16 MiB, 32 MiB waiting for a peer, a beat
@@ -110,9 +114,7 @@ public record LinkOptions(
                 DEFAULT_MAX_PEERS,
                 DEFAULT_MAX_MESSAGE,
                 DEFAULT_QUEUE_BYTES,
-                Duration.ofMillis(500),
-                Duration.ofSeconds(3),
-                Duration.ofMinutes(10),
+                new Pace(Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofMinutes(10)),
                 Optional.empty());
     }
 
@@ -133,34 +135,13 @@ public record LinkOptions(
     /// @param queue the bytes that may wait for one peer
     public LinkOptions limited(int most, int message, long queue) {
         return new LinkOptions(
-                self,
-                advertise,
-                peers,
-                join,
-                learnt,
-                most,
-                message,
-                queue,
-                beat,
-                silence,
-                forgetAfter,
-                tls);
+                self, advertise, peers, join, learnt, most, message, queue, pace, tls);
     }
 
     public LinkOptions paced(Duration beat, Duration silence, Duration forgetAfter) {
+        var next = new Pace(beat, silence, forgetAfter);
         return new LinkOptions(
-                self,
-                advertise,
-                peers,
-                join,
-                learnt,
-                maxPeers,
-                maxMessage,
-                queueBytes,
-                beat,
-                silence,
-                forgetAfter,
-                tls);
+                self, advertise, peers, join, learnt, maxPeers, maxMessage, queueBytes, next, tls);
     }
 
     public LinkOptions secured(TlsFiles files) {
@@ -170,18 +151,16 @@ public record LinkOptions(
     private LinkOptions with(
             Place advertise, List<Place> join, List<PeerAddress> learnt, Optional<TlsFiles> tls) {
         return new LinkOptions(
-                self,
-                advertise,
-                peers,
-                join,
-                learnt,
-                maxPeers,
-                maxMessage,
-                queueBytes,
-                beat,
-                silence,
-                forgetAfter,
-                tls);
+                self, advertise, peers, join, learnt, maxPeers, maxMessage, queueBytes, pace, tls);
+    }
+
+    /// @throws IllegalArgumentException when the message is larger than [#maxMessage]
+    public void checkLength(String to, Bytes message) {
+        if (message.length() > maxMessage) {
+            throw new IllegalArgumentException(
+                    "a message of %d bytes to %s is too large; the maximum is %d, which follows from limit.transaction and limit.message"
+                            .formatted(message.length(), to, maxMessage));
+        }
     }
 
     private static void require(boolean condition, String message, Object... values) {

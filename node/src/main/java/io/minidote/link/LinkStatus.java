@@ -25,14 +25,6 @@ public record LinkStatus(
         unreachable = List.copyOf(unreachable);
     }
 
-    public LinkStatus(
-            SortedMap<String, Peer> peers,
-            long unknownPeer,
-            long strangers,
-            SortedMap<String, String> refusals) {
-        this(peers, unknownPeer, strangers, refusals, List.of());
-    }
-
     /// @param connected the last hint given about this peer
     /// @param queuedBytes what waits to be sent, at most [LinkOptions#queueBytes]
     /// @param sent messages handed to the network; whether they arrived is not known here

@@ -137,12 +137,8 @@ public final class MemoryNetwork {
         }
 
         @Override
-        public boolean send(String to, Bytes message) {
-            if (message.length() > options.maxMessage()) {
-                throw new IllegalArgumentException(
-                        "a message of %d bytes to %s is too large; the maximum is %d, which follows from limit.transaction and limit.message"
-                                .formatted(message.length(), to, options.maxMessage()));
-            }
+        public boolean send(String to, Bytes message, Priority priority) {
+            options.checkLength(to, message);
             var wire = wires.get(to);
             if (wire == null) {
                 unknownPeer.incrementAndGet();
@@ -159,7 +155,7 @@ public final class MemoryNetwork {
         public LinkStatus status() {
             var status = new TreeMap<String, LinkStatus.Peer>();
             wires.forEach((peer, wire) -> status.put(peer, wire.status()));
-            return new LinkStatus(status, unknownPeer.get(), 0, new TreeMap<>());
+            return new LinkStatus(status, unknownPeer.get(), 0, new TreeMap<>(), List.of());
         }
 
         @Override

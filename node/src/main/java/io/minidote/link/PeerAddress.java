@@ -2,7 +2,6 @@ package io.minidote.link;
 
 import io.minidote.base.Excerpt;
 import io.minidote.clock.ReplicaId;
-import java.util.ArrayList;
 import java.util.List;
 
 /// The address at which a node listens for its peers, written `name@host:port`.
@@ -47,13 +46,7 @@ public record PeerAddress(String name, String host, int port) {
 
     /// Reads a list with commas between: `a@127.0.0.1:7801,b@127.0.0.1:7802`.
     public static List<PeerAddress> parseList(String text) {
-        var addresses = new ArrayList<PeerAddress>();
-        for (var item : text.split(",", -1)) {
-            if (!item.isBlank()) {
-                addresses.add(parse(item.strip()));
-            }
-        }
-        return List.copyOf(addresses);
+        return Place.items(text).map(PeerAddress::parse).toList();
     }
 
     @Override

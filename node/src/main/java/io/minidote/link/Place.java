@@ -1,8 +1,8 @@
 package io.minidote.link;
 
 import io.minidote.base.Excerpt;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// An address where a node of any name may listen, written `host:port`.
 ///
@@ -50,13 +50,11 @@ public record Place(String host, int port) {
 
     /// Reads a list with commas between: `10.0.0.1:7800,10.0.0.2:7800`.
     public static List<Place> parseList(String text) {
-        var places = new ArrayList<Place>();
-        for (var item : text.split(",", -1)) {
-            if (!item.isBlank()) {
-                places.add(parse(item.strip()));
-            }
-        }
-        return List.copyOf(places);
+        return items(text).map(Place::parse).toList();
+    }
+
+    static Stream<String> items(String list) {
+        return Stream.of(list.split(",")).filter(item -> !item.isBlank()).map(String::strip);
     }
 
     /// Whether this is no place to go to, but means every address of the machine.

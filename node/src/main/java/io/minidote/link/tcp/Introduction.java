@@ -23,10 +23,6 @@ record Introduction(long process, long cluster, PeerAddress address, String shar
         return process >>> Integer.SIZE == EXTENDED;
     }
 
-    Introduction(long process, long cluster, PeerAddress address) {
-        this(process, cluster, address, "");
-    }
-
     Introduction inShard(String identity) {
         return new Introduction(process, cluster, address, identity);
     }

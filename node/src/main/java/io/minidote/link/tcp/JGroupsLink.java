@@ -73,19 +73,11 @@ public final class JGroupsLink implements Link {
     private @Nullable Thread seeking;
     private @Nullable Thread renewing;
 
-    public JGroupsLink(LinkOptions options) {
-        this(options, Lookup.SYSTEM);
-    }
-
-    public JGroupsLink(LinkOptions options, Lookup lookup) {
-        this(options, LineOptions.USUAL, lookup);
-    }
-
     public JGroupsLink(LinkOptions options, LineOptions line) {
         this(options, line, Lookup.SYSTEM);
     }
 
-    private JGroupsLink(LinkOptions options, LineOptions line, Lookup lookup) {
+    JGroupsLink(LinkOptions options, LineOptions line, Lookup lookup) {
         this.options = options;
         this.lookup = lookup;
         refusals = new Refusals(options.self().name());
@@ -152,17 +144,8 @@ public final class JGroupsLink implements Link {
     }
 
     @Override
-    public boolean send(String to, Bytes message) {
-        return send(to, message, Priority.BULK);
-    }
-
-    @Override
     public boolean send(String to, Bytes message, Priority priority) {
-        if (message.length() > options.maxMessage()) {
-            throw new IllegalArgumentException(
-                    "a message of %d bytes to %s is too large; the maximum is %d, which follows from limit.transaction and limit.message"
-                            .formatted(message.length(), to, options.maxMessage()));
-        }
+        options.checkLength(to, message);
         var peer = peers.find(to).orElse(null);
         if (peer == null) {
             unknownPeer.incrementAndGet();

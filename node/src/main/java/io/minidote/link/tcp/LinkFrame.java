@@ -270,7 +270,7 @@ public sealed interface LinkFrame {
     }
 
     private static Introduction readIntroduction(ByteReader in) {
-        return new Introduction(in.readLong(), in.readLong(), readAddress(in));
+        return new Introduction(in.readLong(), in.readLong(), readAddress(in), "");
     }
 
     /// The name in a hello appears in logs, so only a valid name is accepted.

@@ -109,7 +109,7 @@ final class Outbound implements Runnable {
     /// The first TLS handshake of a process can time out on a busy machine.
     private boolean wasSlowHandshake(long began) {
         return self.tls().isPresent()
-                && System.nanoTime() - began >= self.options().silence().toNanos();
+                && System.nanoTime() - began >= self.options().pace().silence().toNanos();
     }
 
     private long longestPause() {
@@ -129,7 +129,8 @@ final class Outbound implements Runnable {
         var current = line;
         if (current != null
                 && !peer.connected()
-                && System.nanoTime() - current.openedAt > self.options().silence().toNanos()) {
+                && System.nanoTime() - current.openedAt
+                        > self.options().pace().silence().toNanos()) {
             current.abandon();
         }
     }
@@ -162,7 +163,7 @@ final class Outbound implements Runnable {
         Introduction introduction;
         try {
             open = open(address.place());
-            introduction = open.introduce(peer.name, self.options().silence().toNanos());
+            introduction = open.introduce(peer.name, self.options().pace().silence().toNanos());
             if (self.is(introduction)) {
                 throw new IOException("%s leads back to this node".formatted(address));
             }
@@ -199,7 +200,7 @@ final class Outbound implements Runnable {
 
     private void transmit(PeerClient open, Transmitter out, Introduction introduction)
             throws Exception {
-        var beatNanos = self.options().beat().toNanos();
+        var beatNanos = self.options().pace().beat().toNanos();
         var hearing = peer.hearing();
         out.say(new LinkFrame.Beat(hearing), 1);
         var told = tell(out, List.of()); // a new node may know no other node than this one

@@ -10,7 +10,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// One peer as seen from here: its queue, and whether the nodes hear each other.
@@ -20,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A name belongs to the process that we hear under it: another that comes by that name meanwhile
 /// is refused.
+///
+/// Its monitor is held while a hint is told, so that hints come in order.
 final class Peer {
 
     final String name;
@@ -60,9 +61,6 @@ final class Peer {
     private final long silenceNanos;
     private final Link.Receiver receiver;
 
-    /// Held while a hint is told, so that hints come in order.
-    private final ReentrantLock lock = new ReentrantLock();
-
     /// The newest connection this peer has opened to us.
     private @Nullable Inbound inbound;
 
@@ -99,8 +97,8 @@ final class Peer {
         this.configured = configured;
         this.told = told;
         this.sendQueue = new SendQueue(options.queueBytes());
-        this.silenceNanos = options.silence().toNanos();
-        this.reachability = new Reachability(name, options.silence());
+        this.silenceNanos = options.pace().silence().toNanos();
+        this.reachability = new Reachability(name, options.pace().silence());
         this.receiver = receiver;
     }
 
@@ -118,87 +116,54 @@ final class Peer {
 
     /// Where to look for it: where it says that it is while we hear it, or else each place we know
     /// of in turn.
-    PeerAddress address(int attempt) {
-        lock.lock();
-        try {
-            var first = hearingNow() ? told : configured;
-            var second = hearingNow() ? configured : told;
-            var odd = attempt % 2 != 0;
-            return Objects.requireNonNull(first == null || odd && second != null ? second : first);
-        } finally {
-            lock.unlock();
-        }
+    synchronized PeerAddress address(int attempt) {
+        var first = hearingNow() ? told : configured;
+        var second = hearingNow() ? configured : told;
+        var odd = attempt % 2 != 0;
+        return Objects.requireNonNull(first == null || odd && second != null ? second : first);
     }
 
     /// A report of the peer's address. While we hear the peer itself, its own statement counts.
     void hint(PeerAddress address) {
-        lock.lock();
-        try {
+        synchronized (this) {
             if (hearingNow() || address.equals(told)) {
                 return;
             }
             told = address;
-        } finally {
-            lock.unlock();
         }
         sendQueue.nudge();
     }
 
     /// Where it says that it is; nothing if we do not hear it.
-    Optional<PeerAddress> heardAt() {
-        lock.lock();
-        try {
-            return hearingNow() ? Optional.ofNullable(told) : Optional.empty();
-        } finally {
-            lock.unlock();
-        }
+    synchronized Optional<PeerAddress> heardAt() {
+        return hearingNow() ? Optional.ofNullable(told) : Optional.empty();
     }
 
     /// What was learnt of where it is.
-    Optional<PeerAddress> learnt() {
-        lock.lock();
-        try {
-            return Optional.ofNullable(told);
-        } finally {
-            lock.unlock();
-        }
+    synchronized Optional<PeerAddress> learnt() {
+        return Optional.ofNullable(told);
     }
 
     /// Another node with its name, reported once.
-    Optional<PeerAddress> takeRival() {
-        lock.lock();
-        try {
-            var seen = Optional.ofNullable(rival);
-            rival = null;
-            return seen;
-        } finally {
-            lock.unlock();
-        }
+    synchronized Optional<PeerAddress> takeRival() {
+        var seen = Optional.ofNullable(rival);
+        rival = null;
+        return seen;
     }
 
     /// Whether we hear another process under this name.
-    boolean isAnother(Introduction introduction) {
-        lock.lock();
-        try {
-            return hearingNow() && process != introduction.process();
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean isAnother(Introduction introduction) {
+        return hearingNow() && process != introduction.process();
     }
 
     /// @throws Inbound.Refused if we hear another process under this name
-    void admit(Introduction introduction) {
-        lock.lock();
-        try {
-            if (hearingNow() && process != introduction.process()) {
-                rival = introduction.address();
-                throw new Inbound.Refused(
-                        (Refusals.NAME_IN_USE
-                                        + "%s, heard %.1f s ago; each node needs a name and a data directory of its own")
-                                .formatted(name, told, (System.nanoTime() - heardAt) / 1e9));
-            }
-        } finally {
-            lock.unlock();
+    synchronized void admit(Introduction introduction) {
+        if (hearingNow() && process != introduction.process()) {
+            rival = introduction.address();
+            throw new Inbound.Refused(
+                    (Refusals.NAME_IN_USE
+                                    + "%s, heard %.1f s ago; each node needs a name and a data directory of its own")
+                            .formatted(name, told, (System.nanoTime() - heardAt) / 1e9));
         }
     }
 
@@ -206,8 +171,7 @@ final class Peer {
     ///
     /// @throws Inbound.Refused as [#admit] does
     void opened(Inbound newest, Introduction introduction) {
-        lock.lock();
-        try {
+        synchronized (this) {
             admit(introduction);
             if (inbound != null) {
                 inbound.abandon();
@@ -221,62 +185,40 @@ final class Peer {
             hearsUs = false;
             heardAt = System.nanoTime();
             tell();
-        } finally {
-            lock.unlock();
         }
         // It is there: connect to it now if we have not, and say that we hear it.
         sendQueue.nudge();
     }
 
     /// A whole frame came over a connection. False when that connection is not the newest.
-    boolean heard(Inbound from) {
-        lock.lock();
-        try {
-            if (closed || from != inbound) {
-                return false;
-            }
-            heardAt = System.nanoTime();
-            return true;
-        } finally {
-            lock.unlock();
+    synchronized boolean heard(Inbound from) {
+        if (closed || from != inbound) {
+            return false;
         }
+        heardAt = System.nanoTime();
+        return true;
     }
 
     /// Begins or ends the reading of a large message, which may take longer than a silence may.
-    void reading(Inbound from, boolean begins) {
-        lock.lock();
-        try {
-            if (from == inbound) {
-                reading = begins;
-                heardAt = System.nanoTime();
-            }
-        } finally {
-            lock.unlock();
+    synchronized void reading(Inbound from, boolean begins) {
+        if (from == inbound) {
+            reading = begins;
+            heardAt = System.nanoTime();
         }
     }
 
-    void heardBeat(Inbound from, boolean hearing) {
-        lock.lock();
-        try {
-            if (from == inbound) {
-                hearsUs = hearing;
-                tell();
-            }
-        } finally {
-            lock.unlock();
+    synchronized void heardBeat(Inbound from, boolean hearing) {
+        if (from == inbound) {
+            hearsUs = hearing;
+            tell();
         }
     }
 
-    void closed(Inbound over) {
-        lock.lock();
-        try {
-            if (over == inbound) {
-                inbound = null;
-                hearsUs = false;
-                tell();
-            }
-        } finally {
-            lock.unlock();
+    synchronized void closed(Inbound over) {
+        if (over == inbound) {
+            inbound = null;
+            hearsUs = false;
+            tell();
         }
     }
 
@@ -287,11 +229,8 @@ final class Peer {
         var open = transmitter;
         var hasBacklog = sendQueue.bytes() > 0 || open != null && open.hasUnfinished();
         throughput.note(System.nanoTime(), sentBytes.get(), hasBacklog);
-        lock.lock();
-        try {
+        synchronized (this) {
             tell();
-        } finally {
-            lock.unlock();
         }
         if (connected || isBanned) {
             reachability.reset();
@@ -300,23 +239,13 @@ final class Peer {
         }
     }
 
-    boolean hearing() {
-        lock.lock();
-        try {
-            return hearingNow();
-        } finally {
-            lock.unlock();
-        }
+    synchronized boolean hearing() {
+        return hearingNow();
     }
 
     /// How long we have not heard it.
-    long unheardNanos() {
-        lock.lock();
-        try {
-            return System.nanoTime() - heardAt;
-        } finally {
-            lock.unlock();
-        }
+    synchronized long unheardNanos() {
+        return System.nanoTime() - heardAt;
     }
 
     /// Does not wait for a hint that is being told.
@@ -344,15 +273,12 @@ final class Peer {
         if (!isBanned) {
             return;
         }
-        lock.lock();
-        try {
+        synchronized (this) {
             bansUs = false;
             dropQueued();
             if (inbound != null) {
                 inbound.abandon();
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -376,17 +302,12 @@ final class Peer {
     }
 
     /// Tells nothing more.
-    void close() {
-        lock.lock();
-        try {
-            closed = true;
-            connected = false;
-            sendQueue.close();
-            if (inbound != null) {
-                inbound.abandon();
-            }
-        } finally {
-            lock.unlock();
+    synchronized void close() {
+        closed = true;
+        connected = false;
+        sendQueue.close();
+        if (inbound != null) {
+            inbound.abandon();
         }
     }
 

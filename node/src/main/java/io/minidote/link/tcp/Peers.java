@@ -113,12 +113,12 @@ final class Peers {
 
     /// Forgets nodes that have been silent for too long.
     void forgetTheGone() {
-        var nanos = self.options().forgetAfter().toNanos();
+        var nanos = self.options().pace().forgetAfter().toNanos();
         dispensable().stream().filter(peer -> peer.unheardNanos() > nanos).forEach(this::letGo);
     }
 
     private boolean makeRoom() {
-        var nanos = self.options().silence().toNanos();
+        var nanos = self.options().pace().silence().toNanos();
         var longest =
                 dispensable().stream()
                         .filter(peer -> peer.unheardNanos() > nanos)

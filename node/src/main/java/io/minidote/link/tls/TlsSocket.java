@@ -1,6 +1,7 @@
 package io.minidote.link.tls;
 
 import java.io.EOFException;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -132,27 +133,15 @@ final class TlsSocket extends Socket {
     }
 
     /// Likewise.
-    private final class Writing extends OutputStream {
-
-        private final OutputStream out;
+    private final class Writing extends FilterOutputStream {
 
         Writing(OutputStream out) {
-            this.out = out;
-        }
-
-        @Override
-        public void write(int one) throws IOException {
-            out.write(one);
+            super(out);
         }
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             out.write(bytes, offset, length);
-        }
-
-        @Override
-        public void flush() throws IOException {
-            out.flush();
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.minidote.link.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.link.LineOptions;
 import io.minidote.link.Link;
 import io.minidote.link.LinkContract;
 import io.minidote.link.LinkOptions;
@@ -28,7 +29,7 @@ abstract class DiscoveryContract extends LinkContract {
 
     @Override
     public Link create(LinkOptions options) {
-        return new JGroupsLink(secured(options));
+        return new JGroupsLink(secured(options), LineOptions.USUAL);
     }
 
     /// With everything a node needs so that the others accept it.
@@ -118,7 +119,8 @@ abstract class DiscoveryContract extends LinkContract {
 
         within(() -> assertThat(service.asked()).isGreaterThan(2));
 
-        assertThat(a.status()).isEqualTo(new LinkStatus(new TreeMap<>(), 0, 0, new TreeMap<>()));
+        assertThat(a.status())
+                .isEqualTo(new LinkStatus(new TreeMap<>(), 0, 0, new TreeMap<>(), List.of()));
         assertThat(atA.hints()).isEmpty();
     }
 
@@ -287,7 +289,7 @@ abstract class DiscoveryContract extends LinkContract {
     }
 
     final Link start(LinkOptions options, Lookup lookup, Link.Receiver receiver) throws Exception {
-        return start(new JGroupsLink(secured(options), lookup), receiver);
+        return start(new JGroupsLink(secured(options), LineOptions.USUAL, lookup), receiver);
     }
 
     /// A name that stands for the addresses it has been given so far.

@@ -220,7 +220,8 @@ class JGroupsLinkTest extends DiscoveryContract {
         var hello =
                 framed(
                         new LinkFrame.Hello(
-                                new Introduction(Introduction.extended(1), 0, address("a")), "b"));
+                                new Introduction(Introduction.extended(1), 0, address("a"), ""),
+                                "b"));
         var asks = framed(new LinkFrame.Ping(true));
         var good = new LinkFrame.Messages(List.of(Bytes.of("good"))).encode(0);
         var packed = packed(good);
@@ -633,7 +634,7 @@ class JGroupsLinkTest extends DiscoveryContract {
     }
 
     final LinkFrame.Hello hello(String from, String to) {
-        return new LinkFrame.Hello(new Introduction(42, 0, address(from)), to);
+        return new LinkFrame.Hello(new Introduction(42, 0, address(from), ""), to);
     }
 
     /// The frame behind its length, as it goes over the wire.

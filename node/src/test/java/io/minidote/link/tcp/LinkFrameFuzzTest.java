@@ -55,7 +55,7 @@ class LinkFrameFuzzTest extends FuzzTarget {
 
     @Override
     protected Map<String, byte[]> seeds() {
-        var a = new Introduction(7, 0xC1, new PeerAddress("a", "127.0.0.1", 7800));
+        var a = new Introduction(7, 0xC1, new PeerAddress("a", "127.0.0.1", 7800), "");
         var b = new PeerAddress("b", "::1", 65_535);
         var seeds = new TreeMap<String, byte[]>();
         seeds.put("hello-to-b", bytes(new LinkFrame.Hello(a, "b")));

@@ -20,7 +20,7 @@ class LinkFrameTest {
     private static final Map<String, LinkFrame> VERSION_3 = new LinkedHashMap<>();
 
     private static final Introduction A =
-            new Introduction(0x0102030405060708L, 0xC1, PeerAddress.parse("a@[::1]:7801"));
+            new Introduction(0x0102030405060708L, 0xC1, PeerAddress.parse("a@[::1]:7801"), "");
 
     static {
         VERSION_3.put(

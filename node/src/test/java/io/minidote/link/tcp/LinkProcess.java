@@ -1,6 +1,7 @@
 package io.minidote.link.tcp;
 
 import io.minidote.base.Bytes;
+import io.minidote.link.LineOptions;
 import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.PeerAddress;
@@ -47,7 +48,7 @@ final class LinkProcess {
                                         Path.of(arguments[5]),
                                         Path.of(arguments[6])));
         var begun = System.nanoTime();
-        try (var link = new JGroupsLink(secured)) {
+        try (var link = new JGroupsLink(secured, LineOptions.USUAL)) {
             self.set(link);
             link.start(
                     new Link.Receiver() {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.link.Certificates;
+import io.minidote.link.LineOptions;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Recorder;
@@ -142,7 +143,7 @@ public class TlsLinkTest extends JGroupsLinkTest {
     @Test
     void aNodeWithoutTlsIsRefusedByOneThatHasItAndBothKnowWhy() throws Exception {
         var a = start("a", new Recorder());
-        var plain = start(new JGroupsLink(options("b", "a")), new Recorder());
+        var plain = start(new JGroupsLink(options("b", "a"), LineOptions.USUAL), new Recorder());
 
         within(() ->
                 assertThat(plain.status().refusals().values())
@@ -154,7 +155,7 @@ public class TlsLinkTest extends JGroupsLinkTest {
 
     @Test
     void aNodeWithTlsIsRefusedByOneThatHasNoneAndBothKnowWhy() throws Exception {
-        var plain = start(new JGroupsLink(options("a")), new Recorder());
+        var plain = start(new JGroupsLink(options("a"), LineOptions.USUAL), new Recorder());
         var b = start("b", new Recorder(), "a");
 
         within(() ->
@@ -279,7 +280,7 @@ public class TlsLinkTest extends JGroupsLinkTest {
                                         ofB.port(), 50, InetAddress.getByName(ofB.host()));
                 var socket = listening.accept()) {
             socket.getOutputStream()
-                    .write(framed(new LinkFrame.Welcome(new Introduction(1, 0, ofB))));
+                    .write(framed(new LinkFrame.Welcome(new Introduction(1, 0, ofB, ""))));
             within(() ->
                     assertThat(a.status().refusals().get(ofB.place().toString()))
                             .contains("b shows the certificate of the node 'c'"));
@@ -329,7 +330,7 @@ public class TlsLinkTest extends JGroupsLinkTest {
                             .formatted(hello.from().name(), hello.to(), claimed.name());
             LinkFrame answer =
                     hello.to().equals(claimed.name())
-                            ? new LinkFrame.Welcome(new Introduction(1, 1, claimed))
+                            ? new LinkFrame.Welcome(new Introduction(1, 1, claimed, ""))
                             : new LinkFrame.Refusal(LinkFrame.VERSION, why);
             socket.getOutputStream().write(framed(answer));
             var _ = in.readAllBytes();
