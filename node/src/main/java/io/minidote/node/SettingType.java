@@ -176,27 +176,19 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
     }
 
     static SettingType<Duration> duration(Duration least) {
-        return new SettingType<>(
+        var right =
                 "a duration from %s on, such as 500 ms, 5 s, 2 min, 1 h or 7 d"
-                        .formatted(printDuration(least)),
-                text -> {
-                    var duration = DurationText.parse(text);
-                    require(duration.compareTo(least) >= 0);
-                    return duration;
-                },
-                SettingType::printDuration);
+                        .formatted(printDuration(least));
+        return new SettingType<>(right, DurationText::parse, SettingType::printDuration)
+                .only(duration -> duration.compareTo(least) >= 0);
     }
 
     static SettingType<Long> bytes(long least, long most) {
-        return new SettingType<>(
+        var right =
                 "bytes, such as 64 MiB or a plain number, from %s to %s"
-                        .formatted(printBytes(least), printBytes(most)),
-                text -> {
-                    var bytes = parseBytes(text);
-                    require(bytes >= least && bytes <= most);
-                    return bytes;
-                },
-                SettingType::printBytes);
+                        .formatted(printBytes(least), printBytes(most));
+        return new SettingType<>(right, SettingType::parseBytes, SettingType::printBytes)
+                .only(bytes -> bytes >= least && bytes <= most);
     }
 
     static SettingType<Amount> amount(long least) {
@@ -244,25 +236,25 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
         return value.name().toLowerCase(Locale.ROOT);
     }
 
-    private static SettingType<String> text(String right, Predicate<String> good) {
+    /// This type, with only the values that are `good`.
+    private SettingType<T> only(Predicate<T> good) {
         return new SettingType<>(
                 right,
                 text -> {
-                    require(good.test(text));
-                    return text;
+                    var value = parse.apply(text);
+                    require(good.test(value));
+                    return value;
                 },
-                text -> text);
+                print);
+    }
+
+    private static SettingType<String> text(String right, Predicate<String> good) {
+        return new SettingType<String>(right, text -> text, text -> text).only(good);
     }
 
     private static SettingType<Integer> number(String right, int least, int most) {
-        return new SettingType<>(
-                right,
-                text -> {
-                    var number = Integer.parseInt(text);
-                    require(number >= least && number <= most);
-                    return number;
-                },
-                number -> Integer.toString(number));
+        return new SettingType<Integer>(right, Integer::valueOf, Object::toString)
+                .only(number -> number >= least && number <= most);
     }
 
     private static SettingType<List<String>> list(String right, Predicate<String> good) {

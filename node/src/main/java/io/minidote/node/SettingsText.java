@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /// The text of a settings file as editors save it: with or without a byte-order mark, in UTF-8 or
 /// UTF-16, with any line ends. And the characters in it that only look like what TOML wants.
@@ -79,21 +78,13 @@ final class SettingsText {
 
     /// The first character of a value that is easily overlooked.
     static Optional<String> overlooked(String value) {
-        var at = first(value);
-        return at.isEmpty()
-                ? Optional.empty()
-                : Optional.of(
-                        "character %d is %s"
-                                .formatted(at.getAsInt() + 1, name(value.charAt(at.getAsInt()))));
-    }
-
-    private static OptionalInt first(String value) {
         for (var at = 0; at < value.length(); at++) {
-            if (value.charAt(at) > '~' && meant(value.charAt(at)).isPresent()) {
-                return OptionalInt.of(at);
+            var letter = value.charAt(at);
+            if (letter > '~' && meant(letter).isPresent()) {
+                return Optional.of("character %d is %s".formatted(at + 1, name(letter)));
             }
         }
-        return OptionalInt.empty();
+        return Optional.empty();
     }
 
     private static String name(char letter) {
