@@ -380,7 +380,7 @@ public record Command(
                 Answer.statuses(categories().stream().map(category -> "@" + category).toList()),
                 Answer.NOTHING,
                 Answer.NOTHING,
-                new Answer.Many(subcommands.stream().map(each -> each.info(List.of())).toList()));
+                Answer.list(subcommands, each -> each.info(List.of())));
     }
 
     /// The reply of COMMAND DOCS.

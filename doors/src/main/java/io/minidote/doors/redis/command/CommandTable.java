@@ -86,7 +86,7 @@ public final class CommandTable {
 
     /// The modules of the commands, as MODULE LIST and HELLO show them.
     public Answer modules() {
-        return new Answer.Many(modules.stream().map(CommandTable::describe).toList());
+        return Answer.list(modules, CommandTable::describe);
     }
 
     /// The same as lines of INFO.

@@ -77,10 +77,9 @@ public final class Databases {
     private static Answer keys(ReadContext context, Request request) {
         var pattern = Glob.exact(request.word(1));
         var all = request.word(1).equals(EVERYTHING);
-        return new Answer.Many(
-                keys(context.bucket(request.bucket()), key -> all || pattern.matches(key)).stream()
-                        .<Answer>map(Answer.Bulk::new)
-                        .toList());
+        return Answer.list(
+                keys(context.bucket(request.bucket()), key -> all || pattern.matches(key)),
+                Answer.Bulk::new);
     }
 
     public static List<Bytes> keys(Bucket bucket) {

@@ -132,14 +132,13 @@ public final class AclCommands {
         tell(told, user.root());
         told.put(
                 "selectors",
-                new Answer.Many(
-                        user.selectors().stream()
-                                .map(selector -> {
-                                    var inside = new LinkedHashMap<String, Answer>();
-                                    tell(inside, selector);
-                                    return Answer.pairs(inside);
-                                })
-                                .toList()));
+                Answer.list(
+                        user.selectors(),
+                        selector -> {
+                            var inside = new LinkedHashMap<String, Answer>();
+                            tell(inside, selector);
+                            return Answer.pairs(inside);
+                        }));
         return Answer.pairs(told);
     }
 
@@ -217,31 +216,25 @@ public final class AclCommands {
             return Errors.NOT_AN_INTEGER;
         }
         var now = Instant.now();
-        return new Answer.Many(
-                log.newest(most).stream()
-                        .map(entry -> {
-                            var told = new LinkedHashMap<String, Answer>();
-                            told.put("count", Answer.number(entry.count()));
-                            told.put("reason", Answer.bulk(entry.reason()));
-                            told.put("context", Answer.bulk(entry.context()));
-                            told.put("object", Answer.bulk(entry.object()));
-                            told.put("username", Answer.bulk(entry.user()));
-                            told.put(
-                                    "age-seconds",
-                                    new Answer.Real(
-                                            Duration.between(entry.at(), now).toMillis()
-                                                    / 1_000.0));
-                            told.put("client-info", Answer.bulk(entry.client()));
-                            told.put("entry-id", Answer.number(entry.id()));
-                            told.put(
-                                    "timestamp-created",
-                                    Answer.number(entry.first().toEpochMilli()));
-                            told.put(
-                                    "timestamp-last-updated",
-                                    Answer.number(entry.at().toEpochMilli()));
-                            return Answer.pairs(told);
-                        })
-                        .toList());
+        return Answer.list(
+                log.newest(most),
+                entry -> {
+                    var told = new LinkedHashMap<String, Answer>();
+                    told.put("count", Answer.number(entry.count()));
+                    told.put("reason", Answer.bulk(entry.reason()));
+                    told.put("context", Answer.bulk(entry.context()));
+                    told.put("object", Answer.bulk(entry.object()));
+                    told.put("username", Answer.bulk(entry.user()));
+                    told.put(
+                            "age-seconds",
+                            new Answer.Real(
+                                    Duration.between(entry.at(), now).toMillis() / 1_000.0));
+                    told.put("client-info", Answer.bulk(entry.client()));
+                    told.put("entry-id", Answer.number(entry.id()));
+                    told.put("timestamp-created", Answer.number(entry.first().toEpochMilli()));
+                    told.put("timestamp-last-updated", Answer.number(entry.at().toEpochMilli()));
+                    return Answer.pairs(told);
+                });
     }
 
     private static Command.Reading listing(Function<User, Bytes> shown) {

@@ -179,39 +179,34 @@ public final class DiagnosticCommands {
             count = asked.getAsLong() == -1 ? SlowLog.LONGEST : asked.getAsLong();
         }
         var most = (int) Math.min(count, SlowLog.LONGEST);
-        return new Answer.Many(
-                connection.door().commandStats().slow().entries(most).stream()
-                        .<Answer>map(entry ->
-                                Answer.many(
-                                        Answer.number(entry.number()),
-                                        Answer.number(entry.at()),
-                                        Answer.number(entry.micros()),
-                                        Answer.bulks(entry.words()),
-                                        Answer.bulk(entry.client()),
-                                        Answer.bulk(entry.name())))
-                        .toList());
+        return Answer.list(
+                connection.door().commandStats().slow().entries(most),
+                entry ->
+                        Answer.many(
+                                Answer.number(entry.number()),
+                                Answer.number(entry.at()),
+                                Answer.number(entry.micros()),
+                                Answer.bulks(entry.words()),
+                                Answer.bulk(entry.client()),
+                                Answer.bulk(entry.name())));
     }
 
     private static Answer latest(Latency latency) {
-        return new Answer.Many(
-                latency.latest().stream()
-                        .<Answer>map(event ->
-                                Answer.many(
-                                        Answer.bulk(event.name()),
-                                        Answer.number(event.latest().at()),
-                                        Answer.number(event.latest().millis()),
-                                        Answer.number(event.longest())))
-                        .toList());
+        return Answer.list(
+                latency.latest(),
+                event ->
+                        Answer.many(
+                                Answer.bulk(event.name()),
+                                Answer.number(event.latest().at()),
+                                Answer.number(event.latest().millis()),
+                                Answer.number(event.longest())));
     }
 
     private static Answer history(Connection connection, Request request) {
         var spikes = connection.door().commandStats().latency().history(request.word(2).text());
-        return new Answer.Many(
-                spikes.stream()
-                        .<Answer>map(spike ->
-                                Answer.many(
-                                        Answer.number(spike.at()), Answer.number(spike.millis())))
-                        .toList());
+        return Answer.list(
+                spikes,
+                spike -> Answer.many(Answer.number(spike.at()), Answer.number(spike.millis())));
     }
 
     private static Answer histogram(Connection connection, Request request) {

@@ -19,7 +19,7 @@ record Masters(List<Shard> all, Shard own, Function<Shard, String> id, Predicate
     }
 
     Answer slots() {
-        return new Answer.Many(all.stream().map(this::range).toList());
+        return Answer.list(all, this::range);
     }
 
     private Answer range(Shard shard) {
@@ -33,7 +33,7 @@ record Masters(List<Shard> all, Shard own, Function<Shard, String> id, Predicate
     }
 
     Answer shards() {
-        return new Answer.Many(all.stream().map(this::shard).toList());
+        return Answer.list(all, this::shard);
     }
 
     private Answer shard(Shard shard) {

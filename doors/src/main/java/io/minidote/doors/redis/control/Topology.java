@@ -272,10 +272,9 @@ public final class Topology {
         var named = request.size() == 3;
         return switch (request.keyword(1)) {
             case "MASTERS" ->
-                    new Answer.Many(
-                            connection.door().masterNames().stream()
-                                    .map(name -> master(connection, name, false))
-                                    .toList());
+                    Answer.list(
+                            connection.door().masterNames(),
+                            name -> master(connection, name, false));
             case "MYID" -> Answer.bulk(id(connection));
             case "GET-MASTER-ADDR-BY-NAME" ->
                     named

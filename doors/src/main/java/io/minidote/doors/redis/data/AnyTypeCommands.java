@@ -70,14 +70,12 @@ public final class AnyTypeCommands {
             if (type.isEmpty()) {
                 return unknownType(request.word(i + 1));
             }
-            values.add(value(context, request.word(i), type.get(), request.word(i + 2)));
+            values.add(
+                    new Answer.Value(
+                            context.read(
+                                    new Key<>(request.word(i), request.word(i + 2), type.get()))));
         }
         return new Answer.Many(values);
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> Answer value(
-            ReadContext context, Bytes bucket, DataType<S, O, E> type, Bytes key) {
-        return new Answer.Value(context.read(new Key<>(bucket, key, type)));
     }
 
     private static Answer text(ReadContext context, Bytes bucket, Bytes key) {

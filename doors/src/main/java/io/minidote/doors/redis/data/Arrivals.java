@@ -67,6 +67,6 @@ public final class Arrivals {
     public static <S extends Crdt<S, O, E>, O, E> Answer run(
             Writing writing, Bytes bucket, Bytes key, Field.Change<S, O, E> change) {
         var object = new Key<>(bucket, key, change.field().type());
-        return RedisType.update(writing, object, change.operation(), () -> Answer.OK);
+        return RedisType.update(writing, object, change.operation());
     }
 }

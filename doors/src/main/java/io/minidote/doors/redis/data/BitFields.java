@@ -73,74 +73,53 @@ public final class BitFields {
         }
     }
 
-    /// The operations of a request.
-    private sealed interface Plan {
-        record Steps(List<Step> steps) implements Plan {}
-
-        record Malformed(Answer why) implements Plan {}
-    }
-
     private BitFields() {}
 
     /// @param longest the maximum length of a string in bytes
-    private static Plan plan(Request request, int longest) {
+    private static List<Step> steps(OptionReader options, int longest) {
         var steps = new ArrayList<Step>();
         var overflow = Overflow.WRAP;
-        var at = 2;
-        while (at < request.size()) {
-            var word = request.keyword(at);
-            var left = request.size() - at - 1;
-            if (word.equals("OVERFLOW") && left >= 1) {
-                var named = overflow(request.keyword(at + 1));
-                if (named.isEmpty()) {
-                    return new Plan.Malformed(Answer.error("Invalid OVERFLOW type specified"));
+        while (options.hasNext()) {
+            var word = options.nextKeyword();
+            var what = OptionReader.named(What.values(), word).orElse(null);
+            if (word.equals("OVERFLOW") && options.left() >= 1) {
+                overflow = overflow(options);
+            } else if (what == null || options.left() < (what == What.GET ? 2 : 3)) {
+                options.fail(Errors.SYNTAX);
+            } else {
+                var field = field(options, longest);
+                if (field.isPresent()) {
+                    var n = what == What.GET ? 0 : options.nextInteger();
+                    steps.add(new Step(what, field.get(), n, overflow));
                 }
-                overflow = named.get();
-                at += 2;
-                continue;
             }
-            var what = what(word);
-            var words = what.isPresent() && what.get() == What.GET ? 2 : 3;
-            if (what.isEmpty() || left < words) {
-                return new Plan.Malformed(Errors.SYNTAX);
-            }
-            var field = BitField.of(request.word(at + 1).text(), 0);
-            if (field.isEmpty()) {
-                return new Plan.Malformed(
-                        Answer.error(
-                                "Invalid bitfield type. Use something like i16 u8. Note that u64 is"
-                                        + " not supported but i64 is."));
-            }
-            var placed = placed(field.get(), request.word(at + 2), longest);
-            if (placed.isEmpty()) {
-                return new Plan.Malformed(Bits.BAD_OFFSET);
-            }
-            var n = words == 3 ? request.word(at + 3).integer() : OptionalLong.of(0);
-            if (n.isEmpty()) {
-                return new Plan.Malformed(Errors.NOT_AN_INTEGER);
-            }
-            steps.add(new Step(what.get(), placed.get(), n.getAsLong(), overflow));
-            at += 1 + words;
         }
-        return new Plan.Steps(steps);
+        return steps;
     }
 
-    private static Optional<Overflow> overflow(String word) {
-        return switch (word) {
-            case "WRAP" -> Optional.of(Overflow.WRAP);
-            case "SAT" -> Optional.of(Overflow.SATURATE);
-            case "FAIL" -> Optional.of(Overflow.FAIL);
-            default -> Optional.empty();
+    private static Overflow overflow(OptionReader options) {
+        return switch (options.nextKeyword()) {
+            case "WRAP" -> Overflow.WRAP;
+            case "SAT" -> Overflow.SATURATE;
+            case "FAIL" -> Overflow.FAIL;
+            default -> {
+                options.fail("Invalid OVERFLOW type specified");
+                yield Overflow.FAIL;
+            }
         };
     }
 
-    private static Optional<What> what(String word) {
-        return switch (word) {
-            case "GET" -> Optional.of(What.GET);
-            case "SET" -> Optional.of(What.SET);
-            case "INCRBY" -> Optional.of(What.INCRBY);
-            default -> Optional.empty();
-        };
+    private static Optional<BitField> field(OptionReader options, int longest) {
+        var field = BitField.of(options.next().text(), 0);
+        var placed = field.flatMap(type -> placed(type, options.next(), longest));
+        if (field.isEmpty()) {
+            options.fail(
+                    "Invalid bitfield type. Use something like i16 u8. Note that u64 is"
+                            + " not supported but i64 is.");
+        } else if (placed.isEmpty()) {
+            options.fail(Bits.BAD_OFFSET);
+        }
+        return placed;
     }
 
     /// The field at an offset in bits, or in fields of this size after a `#`.
@@ -158,36 +137,32 @@ public final class BitFields {
     }
 
     private static Answer look(ReadContext context, Request request) {
-        return switch (plan(request, request.longest(true))) {
-            case Plan.Malformed(var why) -> why;
-            case Plan.Steps(var steps) ->
-                    steps.stream().anyMatch(Step::writes)
-                            ? Answer.error("BITFIELD_RO only supports the GET subcommand")
-                            : Strings.KIND.look(
-                                    context, request, string -> numbers(string.bytes(), steps));
-        };
+        var options = new OptionReader(request, 2);
+        var steps = steps(options, request.longest(true));
+        if (steps.stream().anyMatch(Step::writes)) {
+            options.fail("BITFIELD_RO only supports the GET subcommand");
+        }
+        return options.unlessFailed(() ->
+                Strings.KIND.look(context, request, string -> numbers(string.bytes(), steps)));
     }
 
     private static Answer numbers(PatchedBytes bytes, List<Step> steps) {
-        var numbers = new ArrayList<Answer>(steps.size());
-        for (var step : steps) {
-            numbers.add(Answer.number(step.field().read(bytes::at)));
-        }
-        return new Answer.Many(numbers);
+        return Answer.list(steps, step -> Answer.number(step.field().read(bytes::at)));
     }
 
     private static Answer change(Writing writing, Request request) {
-        return switch (plan(request, request.longest(writing.isUpgraded()))) {
-            case Plan.Malformed(var why) -> why;
-            case Plan.Steps(var steps) ->
-                    Strings.KIND.change(
-                            writing,
-                            request,
-                            (key, string) ->
-                                    steps.stream().anyMatch(Step::writes)
-                                            ? change(writing, key, string.length(), steps)
-                                            : numbers(string.bytes(), steps));
-        };
+        var options = new OptionReader(request, 2);
+        var steps = steps(options, request.longest(writing.isUpgraded()));
+        if (options.failure().isPresent()) {
+            return options.failure().get();
+        }
+        return Strings.KIND.change(
+                writing,
+                request,
+                (key, string) ->
+                        steps.stream().anyMatch(Step::writes)
+                                ? change(writing, key, string.length(), steps)
+                                : numbers(string.bytes(), steps));
     }
 
     /// Failed operations extend the string too, as in Redis.
@@ -207,7 +182,7 @@ public final class BitFields {
                             : Answer.number(step.what() == What.SET ? old : after.getAsLong()));
             var changes = step.writes() && (after.isPresent() || field.reaches() > length);
             if (changes
-                    && RedisType.update(writing, key, edit(step, after), () -> Answer.OK)
+                    && RedisType.update(writing, key, edit(step, after))
                             instanceof Answer.Failure failure) {
                 return failure;
             }

@@ -107,14 +107,10 @@ public final class Bits {
                 request,
                 (key, before) -> {
                     // Read first: the updated string inherits the bytes that the read has built.
-                    var old = bit(at(before.bytes(), offset.getAsLong()));
+                    var old = Answer.flag(at(before.bytes(), offset.getAsLong()));
                     var edit = new Edit.SetBit(offset.getAsLong(), bit.getAsLong() == 1);
-                    return RedisType.update(writing, key, edit, () -> old);
+                    return RedisType.update(writing, key, edit).then(old);
                 });
-    }
-
-    private static Answer bit(boolean on) {
-        return on ? Answer.ONE : Answer.ZERO;
     }
 
     private static Answer get(ReadContext context, Request request) {
@@ -122,7 +118,9 @@ public final class Bits {
         return offset.isEmpty()
                 ? BAD_OFFSET
                 : Strings.KIND.look(
-                        context, request, string -> bit(at(string.bytes(), offset.getAsLong())));
+                        context,
+                        request,
+                        string -> Answer.flag(at(string.bytes(), offset.getAsLong())));
     }
 
     /// The number of units in a byte, for BYTE or BIT; empty for any other word.
@@ -291,17 +289,8 @@ public final class Bits {
         }
     }
 
-    private static Optional<Combination> combination(String word) {
-        for (var combination : Combination.values()) {
-            if (combination.name().equals(word)) {
-                return Optional.of(combination);
-            }
-        }
-        return Optional.empty();
-    }
-
     private static Answer combine(Writing writing, Request request) {
-        var how = combination(request.keyword(1));
+        var how = OptionReader.named(Combination.values(), request.keyword(1));
         if (how.isEmpty()) {
             return Errors.SYNTAX;
         }
@@ -327,7 +316,7 @@ public final class Bits {
                 combined.length() == 0
                         ? KeySpace.clear(writing, key.bucket(), key.key())
                         : Strings.assign(writing, key, combined);
-        return done instanceof Answer.Failure ? done : Answer.number(combined.length());
+        return done.then(Answer.number(combined.length()));
     }
 
     /// The result is as long as the longest source; shorter ones are extended by zeros.

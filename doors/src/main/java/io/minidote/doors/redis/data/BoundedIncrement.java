@@ -120,18 +120,17 @@ public final class BoundedIncrement {
     }
 
     private Answer run(Writing writing) {
-        return options.failure()
-                .orElseGet(() ->
-                        StringOptions.living(
-                                time,
-                                persists ? Life.ENDLESS : Life.KEPT,
-                                "increx",
-                                writing.time().millis(),
-                                life ->
-                                        Strings.KIND.change(
-                                                writing,
-                                                request,
-                                                (_, string) -> add(writing, string, life))));
+        return options.unlessFailed(() ->
+                StringOptions.living(
+                        time,
+                        persists ? Life.ENDLESS : Life.KEPT,
+                        "increx",
+                        writing.time().millis(),
+                        life ->
+                                Strings.KIND.change(
+                                        writing,
+                                        request,
+                                        (_, string) -> add(writing, string, life))));
     }
 
     private Answer add(Writing writing, StringValue string, Life life) {

@@ -51,25 +51,19 @@ final class CommonSubsequence {
         var index = false;
         var least = 0L;
         var withLength = false;
-        for (var i = 3; i < request.size(); i++) {
-            switch (request.keyword(i)) {
+        var words = new OptionReader(request, 3);
+        while (words.hasNext()) {
+            switch (words.nextKeyword()) {
                 case "LEN" -> length = true;
                 case "IDX" -> index = true;
                 case "WITHMATCHLEN" -> withLength = true;
-                case "MINMATCHLEN" -> {
-                    if (++i == request.size()) {
-                        return Errors.SYNTAX;
-                    }
-                    var number = request.word(i).integer();
-                    if (number.isEmpty()) {
-                        return Errors.NOT_AN_INTEGER;
-                    }
-                    least = Math.max(0, number.getAsLong());
-                }
-                default -> {
-                    return Errors.SYNTAX;
-                }
+                case String option when option.equals("MINMATCHLEN") && words.hasNext() ->
+                        least = Math.max(0, words.nextInteger());
+                default -> words.fail(Errors.SYNTAX);
             }
+        }
+        if (words.failure().isPresent()) {
+            return words.failure().get();
         }
         return length && index
                 ? Answer.error("If you want both the length and indexes, please just use IDX.")

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.data;
 import static io.minidote.doors.redis.command.CommandGroup.STRING;
 
 import io.minidote.base.Bytes;
+import io.minidote.crdt.StringValue;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -52,7 +53,7 @@ public final class ConditionalStrings {
                             Keys.ONE.as(KeyAccess.REMOVED),
                             "Valkey's name of DELEX with IFEQ.",
                             DELETES,
-                            ConditionalStrings::deleteIfEqual),
+                            Strings.KIND.changing(ConditionalStrings::deleteIfEqual)),
                     STRING.write(
                             "msetex numkeys key value [key value …] [NX|XX] [EX seconds | PX milliseconds"
                                     + " | EXAT unix-seconds | PXAT unix-milliseconds | KEEPTTL]",
@@ -92,17 +93,15 @@ public final class ConditionalStrings {
         return condition.holds(string) ? delete(writing, request) : Answer.ZERO;
     }
 
-    private static Answer deleteIfEqual(Writing writing, Request request) {
+    private static Answer deleteIfEqual(Writing writing, Request request, StringValue string) {
         var condition = new ValueCondition("IFEQ", request.word(2));
-        return Strings.KIND.change(
-                writing,
-                request,
-                (_, string) -> condition.holds(string) ? delete(writing, request) : Answer.ZERO);
+        return condition.holds(string) ? delete(writing, request) : Answer.ZERO;
     }
 
     private static Answer delete(Writing writing, Request request) {
-        var done = request.deleting().delete(writing, request.bucket(), request.word(1));
-        return done instanceof Answer.Failure ? done : Answer.ONE;
+        return request.deleting()
+                .delete(writing, request.bucket(), request.word(1))
+                .then(Answer.ONE);
     }
 
     private static Answer setAll(Writing writing, Request request) {

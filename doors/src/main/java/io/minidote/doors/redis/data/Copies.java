@@ -85,9 +85,9 @@ public final class Copies {
         if (replace(writing, request, from, bucket, to) instanceof Answer.Failure failure) {
             return failure;
         }
-        return request.deleting().delete(writing, bucket, from) instanceof Answer.Failure failure
-                ? failure
-                : onlyNew ? Answer.ONE : Answer.OK;
+        return request.deleting()
+                .delete(writing, bucket, from)
+                .then(onlyNew ? Answer.ONE : Answer.OK);
     }
 
     private static Answer copy(Writing writing, Request request) {
@@ -116,9 +116,7 @@ public final class Copies {
                 || !replacing && !writing.types(target, to).isEmpty()) {
             return Answer.ZERO;
         }
-        return replace(writing, request, from, target, to) instanceof Answer.Failure failure
-                ? failure
-                : Answer.ONE;
+        return replace(writing, request, from, target, to).then(Answer.ONE);
     }
 
     /// Replaces the content of a key by that of another key. Returns OK or the reason for a
@@ -155,6 +153,22 @@ public final class Copies {
     private static <S extends Crdt<S, O, E>, O, E> Answer copy(
             Writing writing, Key<S, O, E> from, Bytes target, Bytes to) {
         return make(writing, writing.read(from), new Key<>(target, to, from.type()), from.key());
+    }
+
+    /// Gives an empty key the values of these objects.
+    static Answer make(
+            Writing writing, Bytes bucket, Bytes key, List<Payload.Item<?, ?, ?>> items) {
+        for (var item : items) {
+            if (make(writing, bucket, key, item) instanceof Answer.Failure failure) {
+                return failure;
+            }
+        }
+        return Answer.OK;
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> Answer make(
+            Writing writing, Bytes bucket, Bytes key, Payload.Item<S, O, E> item) {
+        return make(writing, item.state(), new Key<>(bucket, key, item.type()), key);
     }
 
     /// Gives an empty object the value of another one. Returns OK or the reason for a refusal.

@@ -103,9 +103,6 @@ public final class Deleting implements Deletion {
             }
         }
         return RedisType.update(
-                writing,
-                new Key<>(bucket, key, Deletions.TYPE),
-                Deletions.Operation.DELETE,
-                () -> Answer.OK);
+                writing, new Key<>(bucket, key, Deletions.TYPE), Deletions.Operation.DELETE);
     }
 }

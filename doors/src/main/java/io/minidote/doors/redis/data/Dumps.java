@@ -24,7 +24,6 @@ import io.minidote.doors.redis.rdb.RedisPayload;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 
 /// DUMP and RESTORE: a client reads the content of a key as bytes, and writes it to this or another
 /// server.
@@ -79,62 +78,39 @@ public final class Dumps {
         return new Payload.Item<>(key.type(), object);
     }
 
-    /// The options after a payload.
-    private sealed interface Options {
-        record Said(boolean replacing, boolean until) implements Options {}
-
-        record Malformed(Answer why) implements Options {}
-    }
-
-    private static Options options(Request request) {
+    private static Answer restore(Writing writing, Request request) {
         var replacing = false;
         var until = false;
         var used = ""; // IDLETIME or FREQ, which exclude each other
-        for (var i = 4; i < request.size(); i++) {
-            var word = request.keyword(i);
-            switch (word) {
-                case "REPLACE" -> replacing = true;
-                case "ABSTTL" -> until = true;
-                case "IDLETIME", "FREQ" -> {
-                    i++;
-                    if (i == request.size() || !used.isEmpty() && !used.equals(word)) {
-                        return new Options.Malformed(Errors.SYNTAX);
-                    }
-                    used = word;
-                    var wrong = wrongUse(word, request.word(i).integer());
-                    if (wrong instanceof Answer.Failure) {
-                        return new Options.Malformed(wrong);
-                    }
-                }
-                default -> {
-                    return new Options.Malformed(Errors.SYNTAX);
-                }
+        var options = new OptionReader(request, 4);
+        while (options.hasNext()) {
+            var word = options.nextKeyword();
+            if (word.equals("REPLACE")) {
+                replacing = true;
+            } else if (word.equals("ABSTTL")) {
+                until = true;
+            } else if ((word.equals("IDLETIME") || word.equals("FREQ"))
+                    && (used.isEmpty() || used.equals(word))
+                    && options.hasNext()) {
+                used = word;
+                checkUse(word, options);
+            } else {
+                options.fail(Errors.SYNTAX);
             }
         }
-        return new Options.Said(replacing, until);
+        return options.failure().isPresent()
+                ? options.failure().get()
+                : restore(writing, request, replacing, until);
     }
 
     /// Checks the value of IDLETIME or FREQ. Returns OK or an error.
-    private static Answer wrongUse(String word, OptionalLong n) {
-        if (n.isEmpty()) {
-            return Errors.NOT_AN_INTEGER;
+    private static void checkUse(String word, OptionReader options) {
+        var n = options.nextInteger();
+        if (word.equals("IDLETIME") && n < 0) {
+            options.fail("Invalid IDLETIME value, must be >= 0");
+        } else if (word.equals("FREQ") && (n < 0 || n > 255)) {
+            options.fail("Invalid FREQ value, must be >= 0 and <= 255");
         }
-        if (word.equals("IDLETIME")) {
-            return n.getAsLong() < 0
-                    ? Answer.error("Invalid IDLETIME value, must be >= 0")
-                    : Answer.OK;
-        }
-        return n.getAsLong() < 0 || n.getAsLong() > 255
-                ? Answer.error("Invalid FREQ value, must be >= 0 and <= 255")
-                : Answer.OK;
-    }
-
-    private static Answer restore(Writing writing, Request request) {
-        return switch (options(request)) {
-            case Options.Malformed(var why) -> why;
-            case Options.Said(var replacing, var until) ->
-                    restore(writing, request, replacing, until);
-        };
     }
 
     private static Answer restore(
@@ -200,16 +176,7 @@ public final class Dumps {
         if (KeySpace.clear(writing, bucket, key) instanceof Answer.Failure failure) {
             return failure;
         }
-        for (var item : items) {
-            if (make(writing, bucket, key, item) instanceof Answer.Failure failure) {
-                return failure;
-            }
-        }
-        return Lifetimes.give(writing, bucket, key, life);
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> Answer make(
-            Writing writing, Bytes bucket, Bytes key, Payload.Item<S, O, E> item) {
-        return Copies.make(writing, item.state(), new Key<>(bucket, key, item.type()), key);
+        var made = Copies.make(writing, bucket, key, items);
+        return made instanceof Answer.Failure ? made : Lifetimes.give(writing, bucket, key, life);
     }
 }

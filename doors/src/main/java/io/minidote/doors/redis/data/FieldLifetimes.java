@@ -15,7 +15,6 @@ import io.minidote.doors.redis.command.KeyAccess;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.FieldOptions.Form;
-import io.minidote.doors.redis.data.Lifetimes.Condition;
 import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.RedisType;
@@ -23,7 +22,6 @@ import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongBinaryOperator;
 import java.util.function.Supplier;
@@ -138,8 +136,7 @@ public final class FieldLifetimes {
             case Life.Endless _ -> say(writing, key, field, new Expiry.Operation.Persist());
             case Life.Until(var millis) ->
                     millis <= writing.expiredUpTo()
-                            ? RedisType.update(
-                                    writing, key, Hashes.removal(List.of(field)), () -> Answer.OK)
+                            ? RedisType.update(writing, key, Hashes.removal(List.of(field)))
                             : say(
                                     writing,
                                     key,
@@ -154,7 +151,7 @@ public final class FieldLifetimes {
             Bytes field,
             Expiry.Operation operation) {
         var change = new Field<>(field, Expiry.TYPE).change(operation);
-        return RedisType.update(writing, key, new Operation.Update(change), () -> Answer.OK);
+        return RedisType.update(writing, key, new Operation.Update(change));
     }
 
     /// Removes a field on request of a client.
@@ -164,7 +161,7 @@ public final class FieldLifetimes {
             Key<RecursiveResetMap, Operation, Effect> key,
             Bytes field) {
         var removal = request.deleting().removal(writing, key.bucket(), key.key(), List.of(field));
-        return RedisType.update(writing, key, removal, () -> Answer.OK);
+        return RedisType.update(writing, key, removal);
     }
 
     /// One reply for each field behind the key, FIELDS and their number.
@@ -201,42 +198,24 @@ public final class FieldLifetimes {
                 Keys.ONE.as(KeyAccess.UPDATED),
                 summary,
                 LONGEST_HERE,
-                (writing, request) ->
-                        Hashes.KIND.change(
-                                writing, request, (key, _) -> expire(form, writing, request, key)));
+                Hashes.KIND.changing((writing, request, _) -> expire(form, writing, request)));
     }
 
-    private static Answer expire(
-            Form form,
-            Writing writing,
-            Request request,
-            Key<RecursiveResetMap, Operation, Effect> key) {
+    private static Answer expire(Form form, Writing writing, Request request) {
         var options = new FieldOptions(request, form, writing.time().millis());
-        return options.orElse(() ->
-                each(
-                        options.fields(),
-                        field ->
-                                expire(
-                                        writing,
-                                        request,
-                                        key,
-                                        field,
-                                        options.condition(),
-                                        ((Life.Until) options.life()).millis())));
+        return options.orElse(
+                () -> each(options.fields(), field -> expire(writing, request, field, options)));
     }
 
     private static Answer expire(
-            Writing writing,
-            Request request,
-            Key<RecursiveResetMap, Operation, Effect> key,
-            Bytes field,
-            Set<Condition> condition,
-            long millis) {
+            Writing writing, Request request, Bytes field, FieldOptions options) {
+        var key = Hashes.KIND.key(request, 1);
+        var millis = ((Life.Until) options.life()).millis();
         var hash = writing.read(key);
         if (!Hashes.string(hash, field).exists()) {
             return NO_FIELD;
         }
-        if (!Lifetimes.allow(condition, due(hash, field), millis)) {
+        if (!Lifetimes.allow(options.condition(), due(hash, field), millis)) {
             return Answer.ZERO;
         }
         var isOver = millis <= writing.expiredUpTo();
@@ -244,7 +223,7 @@ public final class FieldLifetimes {
                 isOver
                         ? remove(writing, request, key, field)
                         : give(writing, key, field, new Life.Until(millis));
-        return done instanceof Answer.Failure ? done : isOver ? DELETED : Answer.ONE;
+        return done.then(isOver ? DELETED : Answer.ONE);
     }
 
     private static Answer persist(Writing writing, Request request) {
@@ -263,9 +242,7 @@ public final class FieldLifetimes {
         if (due(hash, field).isEmpty()) {
             return NO_LIFE;
         }
-        return give(writing, key, field, Life.ENDLESS) instanceof Answer.Failure failure
-                ? failure
-                : Answer.ONE;
+        return give(writing, key, field, Life.ENDLESS).then(Answer.ONE);
     }
 
     // --- HTTL and its variants

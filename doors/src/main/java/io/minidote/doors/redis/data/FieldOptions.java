@@ -144,7 +144,7 @@ final class FieldOptions {
 
     /// The first error in the request, or else the result of `answer`.
     Answer orElse(Supplier<Answer> answer) {
-        return options.failure().orElseGet(answer);
+        return options.unlessFailed(answer);
     }
 
     /// For HSETEX each field is followed by its value.

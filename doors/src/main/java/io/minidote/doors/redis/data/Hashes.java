@@ -65,7 +65,7 @@ public final class Hashes {
                             "Sets a field if it does not exist.",
                             "checks this replica only: two clients may both find no key, and the "
                                     + "newest value wins",
-                            Hashes::setIfNew),
+                            KIND.changing(Hashes::setIfNew)),
                     HASH.read(
                             "hget key field",
                             Manner.READS_AT_ONCE,
@@ -77,7 +77,7 @@ public final class Hashes {
                             Manner.READS_AT_ONCE,
                             Keys.ONE,
                             "Returns the values of several fields; nil for missing ones.",
-                            Hashes::getEach),
+                            KIND.looking(Hashes::getEach)),
                     HASH.read(
                             "hgetall key",
                             Manner.READS,
@@ -99,9 +99,7 @@ public final class Hashes {
                             Keys.ONE.as(KeyAccess.LOOKED_AT),
                             "Tells whether a field exists.",
                             KIND.looking((hash, request) ->
-                                    string(hash, request.word(2)).exists()
-                                            ? Answer.ONE
-                                            : Answer.ZERO)),
+                                    Answer.flag(string(hash, request.word(2)).exists()))),
                     HASH.read(
                             "hlen key",
                             Manner.READS_AT_ONCE,
@@ -182,17 +180,12 @@ public final class Hashes {
         return value(string(hash, name));
     }
 
-    private static Answer getEach(ReadContext context, Request request) {
-        return KIND.look(
-                context,
-                request,
-                hash -> {
-                    var values = new ArrayList<Answer>(request.size() - 2);
-                    for (var i = 2; i < request.size(); i++) {
-                        values.add(get(hash, request.word(i)));
-                    }
-                    return new Answer.Many(values);
-                });
+    private static Answer getEach(RecursiveResetMap hash, Request request) {
+        var values = new ArrayList<Answer>(request.size() - 2);
+        for (var i = 2; i < request.size(); i++) {
+            values.add(get(hash, request.word(i)));
+        }
+        return new Answer.Many(values);
     }
 
     private static Answer pairs(RecursiveResetMap hash) {
@@ -211,11 +204,8 @@ public final class Hashes {
             Bytes name,
             Bytes value,
             Answer done) {
-        return RedisType.update(
-                writing,
-                key,
-                new Operation.Update(field(name).change(new StringValue.Operation.Assign(value))),
-                () -> done);
+        var change = field(name).change(new StringValue.Operation.Assign(value));
+        return RedisType.update(writing, key, new Operation.Update(change)).then(done);
     }
 
     /// @param answer makes the reply from the number of new fields
@@ -246,8 +236,7 @@ public final class Hashes {
             strings.add(Map.entry(request.word(i), request.word(i + 1)));
         }
         for (var operation : FieldAssignments.of(strings, writing.level())) {
-            if (RedisType.update(writing, key, operation, () -> Answer.OK)
-                    instanceof Answer.Failure failure) {
+            if (RedisType.update(writing, key, operation) instanceof Answer.Failure failure) {
                 return failure;
             }
         }
@@ -276,19 +265,15 @@ public final class Hashes {
         return done;
     }
 
-    private static Answer setIfNew(Writing writing, Request request) {
-        return KIND.change(
-                writing,
-                request,
-                (key, hash) ->
-                        string(hash, request.word(2)).exists()
-                                ? Answer.ZERO
-                                : assign(
-                                        writing,
-                                        key,
-                                        request.word(2),
-                                        request.word(3),
-                                        Answer.ONE));
+    private static Answer setIfNew(Writing writing, Request request, RecursiveResetMap hash) {
+        return string(hash, request.word(2)).exists()
+                ? Answer.ZERO
+                : assign(
+                        writing,
+                        KIND.key(request, 1),
+                        request.word(2),
+                        request.word(3),
+                        Answer.ONE);
     }
 
     static Operation removal(List<Bytes> names) {
@@ -332,12 +317,10 @@ public final class Hashes {
                     if (((before.getAsLong() ^ after) & (n.getAsLong() ^ after)) < 0) {
                         return Answer.error("increment or decrement would overflow");
                     }
-                    return RedisType.update(
-                            writing,
-                            key,
+                    var update =
                             new Operation.Update(
-                                    field.change(Strings.addition(string, n.getAsLong()))),
-                            () -> Answer.number(after));
+                                    field.change(Strings.addition(string, n.getAsLong())));
+                    return RedisType.update(writing, key, update).then(Answer.number(after));
                 });
     }
 
@@ -356,16 +339,15 @@ public final class Hashes {
                     var field = field(request.word(2));
                     var before = Strings.number(hash.get(field));
                     var more = Decimal.read(request.word(3));
-                    return before.isEmpty() || more.isEmpty()
-                            ? Answer.error("hash value is not a float")
-                            : RedisType.update(
-                                    writing,
-                                    key,
-                                    new Operation.Update(
-                                            field.change(
-                                                    Strings.increment(
-                                                            writing, before.get(), more.get()))),
-                                    () -> new Answer.Bulk(writing.read(key).get(field).value()));
+                    if (before.isEmpty() || more.isEmpty()) {
+                        return Answer.error("hash value is not a float");
+                    }
+                    var change = field.change(Strings.increment(writing, before.get(), more.get()));
+                    return RedisType.update(
+                            writing,
+                            key,
+                            new Operation.Update(change),
+                            () -> new Answer.Bulk(writing.read(key).get(field).value()));
                 });
     }
 
@@ -397,7 +379,7 @@ public final class Hashes {
                     var chosen = chosen(hash, request, count.getAsLong());
                     return withValues
                             ? new Answer.Tuples(chosen)
-                            : new Answer.Many(chosen.stream().map(List::getFirst).toList());
+                            : Answer.list(chosen, List::getFirst);
                 });
     }
 

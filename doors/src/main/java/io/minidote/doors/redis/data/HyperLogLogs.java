@@ -83,7 +83,7 @@ public final class HyperLogLogs {
                 writing,
                 KIND.key(request, 1),
                 new Operation.Add(elements),
-                () -> changes ? Answer.ONE : Answer.ZERO);
+                () -> Answer.flag(changes));
     }
 
     private static Answer count(ReadContext context, Request request) {
@@ -109,8 +109,7 @@ public final class HyperLogLogs {
 
     /// Adds registers to the key in word 1. Returns OK or the reason for a refusal.
     static Answer merge(Writing writing, Request request, Registers registers) {
-        return RedisType.update(
-                writing, KIND.key(request, 1), new Operation.Merge(registers), () -> Answer.OK);
+        return RedisType.update(writing, KIND.key(request, 1), new Operation.Merge(registers));
     }
 
     /// Replaces the string at the key in word 1. The key is never empty, so it keeps its expiry.

@@ -166,7 +166,7 @@ public final class KeySpace {
     private static <S extends Crdt<S, O, E>, O, E> Answer reset(Writing writing, Key<S, O, E> key) {
         var reset = key.type().reset();
         return reset.isPresent()
-                ? RedisType.update(writing, key, reset.get(), () -> Answer.OK)
+                ? RedisType.update(writing, key, reset.get())
                 : cannotBeReset(key.type());
     }
 

@@ -187,7 +187,7 @@ public final class Lifetimes {
 
     private static Answer say(
             Writing writing, Bytes bucket, Bytes key, Expiry.Operation operation) {
-        return RedisType.update(writing, expiry(bucket, key), operation, () -> Answer.OK);
+        return RedisType.update(writing, expiry(bucket, key), operation);
     }
 
     // --- EXPIRE and its variants
@@ -272,7 +272,7 @@ public final class Lifetimes {
                 millis <= writing.expiredUpTo()
                         ? request.deleting().delete(writing, bucket, key)
                         : give(writing, bucket, key, new Life.Until(millis));
-        return given instanceof Answer.Failure ? given : Answer.ONE;
+        return given.then(Answer.ONE);
     }
 
     /// A key without an expiry counts as one with an infinite time to live.
@@ -299,9 +299,7 @@ public final class Lifetimes {
                 || due(ReadContext.of(writing), bucket, key).isEmpty()) {
             return Answer.ZERO;
         }
-        return give(writing, bucket, key, Life.ENDLESS) instanceof Answer.Failure failure
-                ? failure
-                : Answer.ONE;
+        return give(writing, bucket, key, Life.ENDLESS).then(Answer.ONE);
     }
 
     // --- TTL and its variants

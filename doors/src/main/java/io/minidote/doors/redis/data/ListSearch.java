@@ -53,46 +53,32 @@ final class ListSearch {
         var rank = 1L;
         var count = OptionalLong.empty();
         var length = 0L;
-        for (var i = 3; i < request.size(); i += 2) {
-            if (i + 1 == request.size()) {
-                return Errors.SYNTAX;
-            }
-            var number = request.word(i + 1).integer();
-            switch (request.keyword(i)) {
-                case "RANK" -> {
-                    if (number.isEmpty()) {
-                        return Errors.NOT_AN_INTEGER;
-                    }
-                    rank = number.getAsLong();
-                    if (rank == Long.MIN_VALUE) {
-                        return outOfRange();
-                    }
-                    if (rank == 0) {
-                        return Answer.error(
-                                "RANK can't be zero: use 1 to start from the first match, 2 from"
-                                        + " the second ... or use negative to start from the end of"
-                                        + " the list");
-                    }
-                }
-                case "COUNT" -> {
-                    if (number.isEmpty() || number.getAsLong() < 0) {
-                        return Answer.error("COUNT can't be negative");
-                    }
-                    count = number;
-                }
-                case "MAXLEN" -> {
-                    if (number.isEmpty() || number.getAsLong() < 0) {
-                        return Answer.error("MAXLEN can't be negative");
-                    }
-                    length = number.getAsLong();
-                }
-                default -> {
-                    return Errors.SYNTAX;
-                }
+        var options = new OptionReader(request, 3);
+        while (options.hasNext()) {
+            // Each option has a value.
+            switch (options.left() < 2 ? "" : options.nextKeyword()) {
+                case "RANK" -> rank = rank(options);
+                case "COUNT" ->
+                        count = OptionalLong.of(options.nextNatural("COUNT can't be negative"));
+                case "MAXLEN" -> length = options.nextNatural("MAXLEN can't be negative");
+                default -> options.fail(Errors.SYNTAX);
             }
         }
         var search = new Search(rank, count, length);
-        return Lists.KIND.look(context, request, list -> search.in(list, request.word(2)));
+        return options.unlessFailed(
+                () -> Lists.KIND.look(context, request, list -> search.in(list, request.word(2))));
+    }
+
+    private static long rank(OptionReader options) {
+        var rank = options.nextInteger();
+        if (rank == Long.MIN_VALUE) {
+            options.fail(outOfRange());
+        } else if (rank == 0) {
+            options.fail(
+                    "RANK can't be zero: use 1 to start from the first match, 2 from"
+                            + " the second ... or use negative to start from the end of the list");
+        }
+        return rank;
     }
 
     /// The arguments of LPOS.

@@ -127,7 +127,7 @@ public final class Lists {
                             Manner.READS,
                             Keys.ONE,
                             "Returns the element at an index.",
-                            Lists::element,
+                            KIND.looking(Lists::element),
                             Fact.Work.SHORT),
                     LIST.read(
                             "lpos key element [RANK rank] [COUNT matches] [MAXLEN length]",
@@ -142,7 +142,7 @@ public final class Lists {
                             Keys.ONE.as(KeyAccess.UPDATED),
                             "Replaces an element.",
                             "sets the element that this replica sees there, even if its index changes: the newest assignment wins, a removal wins over both",
-                            Lists::set),
+                            KIND.changing(Lists::set)),
                     LIST.write(
                             "linsert key BEFORE|AFTER pivot element",
                             Manner.ADDS,
@@ -205,12 +205,12 @@ public final class Lists {
             List<Bytes> elements,
             Answer done) {
         return RedisType.update(
-                writing,
-                key,
-                end == End.LEFT
-                        ? Operation.Insert.elements(0, elements.reversed())
-                        : Operation.Insert.elements(-1, elements),
-                () -> done);
+                        writing,
+                        key,
+                        end == End.LEFT
+                                ? Operation.Insert.elements(0, elements.reversed())
+                                : Operation.Insert.elements(-1, elements))
+                .then(done);
     }
 
     static List<Bytes> slice(Sequence list, long from, long to) {
@@ -239,21 +239,16 @@ public final class Lists {
                                 .orElse(Answer.NOTHING));
     }
 
-    private static Answer element(ReadContext context, Request request) {
-        return KIND.look(
-                context,
-                request,
-                list -> {
-                    var index = request.word(2).integer();
-                    if (!list.exists()) {
-                        return Answer.NIL;
-                    }
-                    return index.isEmpty()
-                            ? Errors.NOT_AN_INTEGER
-                            : list.get(fromFront(index.getAsLong(), list))
-                                    .<Answer>map(Answer.Bulk::new)
-                                    .orElse(Answer.NIL);
-                });
+    private static Answer element(Sequence list, Request request) {
+        var index = request.word(2).integer();
+        if (!list.exists()) {
+            return Answer.NIL;
+        }
+        return index.isEmpty()
+                ? Errors.NOT_AN_INTEGER
+                : list.get(fromFront(index.getAsLong(), list))
+                        .<Answer>map(Answer.Bulk::new)
+                        .orElse(Answer.NIL);
     }
 
     /// The index counted from the front; negative if it is before the first element.
@@ -261,27 +256,19 @@ public final class Lists {
         return index < 0 ? list.size() + index : index;
     }
 
-    private static Answer set(Writing writing, Request request) {
-        return KIND.change(
-                writing,
-                request,
-                (key, list) -> {
-                    if (!list.exists()) {
-                        return Errors.NO_SUCH_KEY;
-                    }
-                    var index = request.word(2).integer();
-                    if (index.isEmpty()) {
-                        return Errors.NOT_AN_INTEGER;
-                    }
-                    var at = fromFront(index.getAsLong(), list);
-                    return at < 0 || at >= list.size()
-                            ? Answer.error("index out of range")
-                            : RedisType.update(
-                                    writing,
-                                    key,
-                                    new Operation.Set(at, request.word(3)),
-                                    () -> Answer.OK);
-                });
+    private static Answer set(Writing writing, Request request, Sequence list) {
+        if (!list.exists()) {
+            return Errors.NO_SUCH_KEY;
+        }
+        var index = request.word(2).integer();
+        if (index.isEmpty()) {
+            return Errors.NOT_AN_INTEGER;
+        }
+        var at = fromFront(index.getAsLong(), list);
+        return at < 0 || at >= list.size()
+                ? Answer.error("index out of range")
+                : RedisType.update(
+                        writing, KIND.key(request, 1), new Operation.Set(at, request.word(3)));
     }
 
     private static Answer insert(Writing writing, Request request) {
@@ -297,15 +284,13 @@ public final class Lists {
                         return Answer.ZERO;
                     }
                     var found = ListSearch.indexes(list, request.word(3), End.LEFT, list.size(), 1);
-                    return found.isEmpty()
-                            ? Answer.number(-1)
-                            : RedisType.update(
-                                    writing,
-                                    key,
-                                    Operation.Insert.elements(
-                                            found.getFirst() + (place.equals("AFTER") ? 1 : 0),
-                                            List.of(request.word(4))),
-                                    () -> Answer.number(list.size() + 1));
+                    if (found.isEmpty()) {
+                        return Answer.number(-1);
+                    }
+                    var at = found.getFirst() + (place.equals("AFTER") ? 1 : 0);
+                    var insert = Operation.Insert.elements(at, List.of(request.word(4)));
+                    return RedisType.update(
+                            writing, key, insert, () -> Answer.number(list.size() + 1));
                 });
     }
 
@@ -324,14 +309,13 @@ public final class Lists {
                 request,
                 (key, list) -> {
                     var found = ListSearch.indexes(list, request.word(3), end, list.size(), most);
-                    return found.isEmpty()
-                            ? Answer.ZERO
-                            : RedisType.update(
-                                    writing,
-                                    key,
-                                    new Operation.DeleteEach(
-                                            ranges(end == End.LEFT ? found : found.reversed())),
-                                    () -> Answer.number(found.size()));
+                    if (found.isEmpty()) {
+                        return Answer.ZERO;
+                    }
+                    var delete =
+                            new Operation.DeleteEach(
+                                    ranges(end == End.LEFT ? found : found.reversed()));
+                    return RedisType.update(writing, key, delete).then(Answer.number(found.size()));
                 });
     }
 
@@ -369,7 +353,7 @@ public final class Lists {
                                             List.of(
                                                     new Operation.Delete(0, kept.get().from()),
                                                     new Operation.Delete(kept.get().to(), size)));
-                    return RedisType.update(writing, key, operation, () -> Answer.OK);
+                    return RedisType.update(writing, key, operation);
                 });
     }
 }

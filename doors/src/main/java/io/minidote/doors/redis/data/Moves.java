@@ -83,9 +83,7 @@ public final class Moves {
         var content = content(writing, from, key);
         return KeySpace.clear(writing, from, key) instanceof Answer.Failure failure
                 ? failure
-                : put(writing, to, content) instanceof Answer.Failure refused
-                        ? refused
-                        : Answer.ONE;
+                : put(writing, to, content).then(Answer.ONE);
     }
 
     private static Answer swap(Writing writing, Request request) {
@@ -159,22 +157,13 @@ public final class Moves {
     }
 
     private static Answer put(Writing writing, Bytes bucket, Content content) {
-        for (var item : content.items()) {
-            if (make(writing, bucket, content.key(), item) instanceof Answer.Failure failure) {
-                return failure;
-            }
-        }
-        return content.due().isPresent()
-                ? Lifetimes.give(
+        var made = Copies.make(writing, bucket, content.key(), content.items());
+        return made instanceof Answer.Failure || content.due().isEmpty()
+                ? made
+                : Lifetimes.give(
                         writing,
                         bucket,
                         content.key(),
-                        new Lifetimes.Life.Until(content.due().getAsLong()))
-                : Answer.OK;
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> Answer make(
-            Writing writing, Bytes bucket, Bytes key, Payload.Item<S, O, E> item) {
-        return Copies.make(writing, item.state(), new Key<>(bucket, key, item.type()), key);
+                        new Lifetimes.Life.Until(content.due().getAsLong()));
     }
 }

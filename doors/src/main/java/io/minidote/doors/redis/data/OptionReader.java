@@ -8,6 +8,7 @@ import io.minidote.doors.redis.protocol.Answer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Reads the words of a request in order. The first error ends the reading and becomes the reply.
 public final class OptionReader {
@@ -28,6 +29,11 @@ public final class OptionReader {
     /// The first error, if there is one.
     public Optional<Answer> failure() {
         return failure;
+    }
+
+    /// The first error, or else the reply to a valid request.
+    public Answer unlessFailed(Supplier<Answer> reply) {
+        return failure.orElseGet(reply);
     }
 
     public void fail(Answer why) {
@@ -70,6 +76,21 @@ public final class OptionReader {
         return request.word(at++);
     }
 
+    /// The next word in capital letters.
+    public String nextKeyword() {
+        return request.keyword(at++);
+    }
+
+    /// The constant that a keyword names.
+    public static <E extends Enum<E>> Optional<E> named(E[] constants, String keyword) {
+        for (var constant : constants) {
+            if (constant.name().equals(keyword)) {
+                return Optional.of(constant);
+            }
+        }
+        return Optional.empty();
+    }
+
     public List<Bytes> next(int count) {
         at += count;
         return request.from(at - count).subList(0, count);
@@ -105,6 +126,15 @@ public final class OptionReader {
         return number.orElse(0);
     }
 
+    /// @param otherwise the error for a negative number, too
+    public long nextNatural(String otherwise) {
+        var number = next().integer().orElse(-1);
+        if (number < 0) {
+            fail(otherwise);
+        }
+        return number;
+    }
+
     /// @param sequence the default for an id without one
     public StreamId nextId(long sequence) {
         var id = StreamId.parse(next(), sequence);
@@ -123,18 +153,21 @@ public final class OptionReader {
         return nextBound(-1, false, "invalid end ID for the interval");
     }
 
+    /// The id that `-` or `+` stands for.
+    public static Optional<StreamId> end(Bytes word) {
+        return switch (word.text()) {
+            case "-" -> Optional.of(StreamId.ZERO);
+            case "+" -> Optional.of(StreamId.GREATEST);
+            default -> Optional.empty();
+        };
+    }
+
     private StreamId nextBound(long sequence, boolean isStart, String why) {
         var word = request.word(at);
-        switch (word.text()) {
-            case "-" -> {
-                at++;
-                return StreamId.ZERO;
-            }
-            case "+" -> {
-                at++;
-                return StreamId.GREATEST;
-            }
-            default -> {}
+        var end = end(word);
+        if (end.isPresent()) {
+            at++;
+            return end.get();
         }
         if (word.length() < 2 || word.at(0) != '(') {
             return nextId(sequence);

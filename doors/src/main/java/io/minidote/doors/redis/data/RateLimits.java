@@ -59,7 +59,7 @@ public final class RateLimits {
         var outcome = intent.on(writing);
         return outcome instanceof Intent.Outcome.Done(Allowance allowance)
                 ? Answer.many(
-                        allowance.allowed() ? Answer.ONE : Answer.ZERO,
+                        Answer.flag(allowance.allowed()),
                         Answer.number(allowance.remaining()),
                         Answer.number(allowance.retryAfter().toMillis()),
                         Answer.number(allowance.resetAfter().toMillis()))

@@ -5,6 +5,7 @@ import static io.minidote.doors.redis.command.CommandGroup.SET;
 import io.minidote.base.Bytes;
 import io.minidote.budget.Price;
 import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.AddWinsSet.Operation;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
@@ -28,8 +29,7 @@ import java.util.function.Function;
 /// Commands on sets: objects of the type `set_aw`.
 public final class Sets {
 
-    public static final RedisType<AddWinsSet, AddWinsSet.Operation, AddWinsSet.Operation> KIND =
-            SetKeys.KIND;
+    public static final RedisType<AddWinsSet, Operation, Operation> KIND = SetKeys.KIND;
 
     private static final String STORES =
             "replaces what this replica has seen; concurrent adds survive";
@@ -68,7 +68,7 @@ public final class Sets {
                             Manner.READS_AT_ONCE,
                             Keys.ONE,
                             "Tells for each of several members whether it is in the set.",
-                            Sets::containsEach),
+                            KIND.looking(Sets::containsEach)),
                     SET.read(
                             "scard key",
                             Manner.READS_AT_ONCE,
@@ -154,19 +154,17 @@ public final class Sets {
     }
 
     private static Answer add(Writing writing, Request request) {
-        return change(writing, request, AddWinsSet.Operation.Add::new);
+        return change(writing, request, Operation.Add::new);
     }
 
     private static Answer remove(Writing writing, Request request) {
-        return change(writing, request, AddWinsSet.Operation.Remove::new);
+        return change(writing, request, Operation.Remove::new);
     }
 
     /// Updates a set, and replies with the difference in its size. An add of an existing element is
     /// an update too: it wins over a concurrent remove.
     private static Answer change(
-            Writing writing,
-            Request request,
-            Function<List<Bytes>, AddWinsSet.Operation> operation) {
+            Writing writing, Request request, Function<List<Bytes>, Operation> operation) {
         return KIND.change(
                 writing,
                 request,
@@ -183,20 +181,11 @@ public final class Sets {
     }
 
     private static Answer contains(ReadContext context, Request request) {
-        return KIND.look(
-                context, request, set -> set.contains(request.word(2)) ? Answer.ONE : Answer.ZERO);
+        return KIND.look(context, request, set -> Answer.flag(set.contains(request.word(2))));
     }
 
-    private static Answer containsEach(ReadContext context, Request request) {
-        return KIND.look(
-                context,
-                request,
-                set ->
-                        new Answer.Many(
-                                request.from(2).stream()
-                                        .map(member ->
-                                                set.contains(member) ? Answer.ONE : Answer.ZERO)
-                                        .toList()));
+    private static Answer containsEach(AddWinsSet set, Request request) {
+        return Answer.list(request.from(2), member -> Answer.flag(set.contains(member)));
     }
 
     private static Answer move(Writing writing, Request request) {
@@ -215,16 +204,11 @@ public final class Sets {
         if (request.word(1).equals(request.word(2))) {
             return Answer.ONE;
         }
-        return RedisType.update(
-                writing,
-                KIND.key(request, 1),
-                new AddWinsSet.Operation.Remove(member),
-                () ->
-                        RedisType.update(
-                                writing,
-                                KIND.key(request, 2),
-                                new AddWinsSet.Operation.Add(member),
-                                () -> Answer.ONE));
+        var removed = RedisType.update(writing, KIND.key(request, 1), new Operation.Remove(member));
+        return removed instanceof Answer.Failure
+                ? removed
+                : RedisType.update(writing, KIND.key(request, 2), new Operation.Add(member))
+                        .then(Answer.ONE);
     }
 
     private static Answer sorted(AddWinsSet set) {
@@ -260,7 +244,7 @@ public final class Sets {
                     return RedisType.update(
                             writing,
                             key,
-                            new AddWinsSet.Operation.Remove(popped),
+                            new Operation.Remove(popped),
                             () ->
                                     request.size() == 3
                                             ? new Answer.Distinct(Answer.bytes(popped))

@@ -4,7 +4,6 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.budget.Price;
 import io.minidote.crdt.AddWinsSet;
-import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
@@ -64,22 +63,14 @@ public final class Sorting {
                                     + "named after them.",
                             "STORE replaces what this replica has seen there; concurrent pushes"
                                     + " survive",
-                            (writing, request) ->
-                                    read(request.from(0), true) instanceof Asked.Wrong(var why)
-                                            ? why
-                                            : sort(writing, request),
-                            new Fact.Reads(Sorting::onlyReads, Sorting::sorted)),
+                            Sorting::sort,
+                            new Fact.Reads(Sorting::onlyReads, reading(true))),
                     SORTS.read(
                             "sort_ro" + OPTIONS,
                             Manner.READS,
                             KEYS,
                             "SORT that only reads.",
-                            (context, request) ->
-                                    switch (read(request.from(0), false)) {
-                                        case Asked.Wrong(var why) -> why;
-                                        case Asked.Order order ->
-                                                answer(sorted(context, request, order));
-                                    }));
+                            reading(false)));
 
     private Sorting() {}
 
@@ -127,11 +118,12 @@ public final class Sorting {
     }
 
     /// The reply to a request that only reads.
-    private static Answer sorted(ReadContext context, Request request) {
-        return switch (read(request.from(0), true)) {
-            case Asked.Wrong(var why) -> why;
-            case Asked.Order order -> answer(sorted(context, request, order));
-        };
+    private static Command.Reading reading(boolean mayStore) {
+        return (context, request) ->
+                switch (read(request.from(0), mayStore)) {
+                    case Asked.Wrong(var why) -> why;
+                    case Asked.Order order -> answer(sorted(context, request, order));
+                };
     }
 
     private sealed interface Asked {
@@ -197,7 +189,10 @@ public final class Sorting {
     }
 
     private static Answer sort(Writing writing, Request request) {
-        var order = (Asked.Order) read(request.from(0), true);
+        var asked = read(request.from(0), true);
+        if (!(asked instanceof Asked.Order order)) {
+            return ((Asked.Wrong) asked).why();
+        }
         var sorted = sorted(ReadContext.of(writing), request, order);
         if (sorted instanceof Sorted.Not || order.target().isEmpty()) {
             return answer(sorted);
@@ -216,12 +211,14 @@ public final class Sorting {
         return values.isEmpty()
                 ? Answer.ZERO
                 : RedisType.update(
-                        writing,
-                        new Key<>(request.bucket(), target, Sequence.TYPE),
-                        Sequence.Operation.Insert.elements(
-                                0,
-                                values.stream().map(value -> value.orElse(Bytes.EMPTY)).toList()),
-                        () -> Answer.number(values.size()));
+                                writing,
+                                new Key<>(request.bucket(), target, Sequence.TYPE),
+                                Sequence.Operation.Insert.elements(
+                                        0,
+                                        values.stream()
+                                                .map(value -> value.orElse(Bytes.EMPTY))
+                                                .toList()))
+                        .then(Answer.number(values.size()));
     }
 
     private sealed interface Sorted {
@@ -236,11 +233,9 @@ public final class Sorting {
         return switch (sorted) {
             case Sorted.Not(var why) -> why;
             case Sorted.Elements(var values) ->
-                    new Answer.Many(
-                            values.stream()
-                                    .map(value ->
-                                            value.<Answer>map(Answer.Bulk::new).orElse(Answer.NIL))
-                                    .toList());
+                    Answer.list(
+                            values,
+                            value -> value.<Answer>map(Answer.Bulk::new).orElse(Answer.NIL));
         };
     }
 
@@ -325,7 +320,7 @@ public final class Sorting {
             return Optional.of(List.of());
         }
         DataType<?, ?, ?> type = shown.get();
-        Charges.bytes(Extent.ofValue(object(context, request, type)));
+        Charges.bytes(Extent.ofValue(context.read(new Key<>(request.bucket(), key, type))));
         if (type == Sequence.TYPE) {
             return Optional.of(
                     context.read(new Key<>(request.bucket(), key, Sequence.TYPE)).value());
@@ -342,11 +337,6 @@ public final class Sorting {
                     set.ranking().slice(0, set.size()).stream().map(Scored::member).toList());
         }
         return Optional.empty();
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> S object(
-            ReadContext context, Request request, DataType<S, O, E> type) {
-        return context.read(new Key<>(request.bucket(), request.word(1), type));
     }
 
     // --- patterns

@@ -94,7 +94,7 @@ public final class Strings {
                             Keys.ONE.as(KeyAccess.CHANGED),
                             "Sets a string and returns the old one.",
                             NEWEST,
-                            Strings::getAndSet),
+                            KIND.changing(Strings::getAndSet)),
                     STRING.write(
                             "getex key [EX seconds | PX milliseconds | EXAT unix-seconds | PXAT"
                                     + " unix-milliseconds | PERSIST]",
@@ -109,7 +109,7 @@ public final class Strings {
                             Keys.ONE.as(KeyAccess.TAKEN_FROM),
                             "Returns a string and deletes it.",
                             "removes what this replica has seen; concurrent updates survive",
-                            Strings::getAndDelete),
+                            KIND.changing(Strings::getAndDelete)),
                     STRING.read(
                             "mget key …",
                             Manner.READS_AT_ONCE,
@@ -148,7 +148,7 @@ public final class Strings {
                             Keys.ONE.as(KeyAccess.CHANGED),
                             "Adds a decimal number.",
                             ADDS_UP,
-                            Strings::addNumber,
+                            KIND.changing(Strings::addNumber),
                             KeyEvent.named("incrbyfloat")));
 
     private Strings() {}
@@ -206,9 +206,7 @@ public final class Strings {
             return before;
         }
         return assign(writing, KIND.key(request, 1), types, request.word(2), life)
-                        instanceof Answer.Failure failure
-                ? failure
-                : options.getting() ? before : Answer.OK;
+                .then(options.getting() ? before : Answer.OK);
     }
 
     /// SETEX and PSETEX.
@@ -241,15 +239,13 @@ public final class Strings {
             List<DataType<?, ?, ?>> types,
             Bytes value,
             Life life) {
-        return RedisType.update(
-                writing,
-                key,
-                new Operation.Assign(value),
-                () ->
-                        KeySpace.clear(writing, key.bucket(), key.key(), types, StringValue.TYPE)
-                                        instanceof Answer.Failure failure
-                                ? failure
-                                : Lifetimes.give(writing, key.bucket(), key.key(), life));
+        var done = RedisType.update(writing, key, new Operation.Assign(value));
+        if (!(done instanceof Answer.Failure)) {
+            done = KeySpace.clear(writing, key.bucket(), key.key(), types, StringValue.TYPE);
+        }
+        return done instanceof Answer.Failure
+                ? done
+                : Lifetimes.give(writing, key.bucket(), key.key(), life);
     }
 
     private static Answer getAndExpire(Writing writing, Request request) {
@@ -280,8 +276,8 @@ public final class Strings {
                     if (life instanceof Life.Endless && endless) {
                         return new Answer.Value(string);
                     }
-                    var given = Lifetimes.give(writing, key.bucket(), key.key(), life);
-                    return given instanceof Answer.Failure ? given : new Answer.Value(string);
+                    return Lifetimes.give(writing, key.bucket(), key.key(), life)
+                            .then(new Answer.Value(string));
                 });
     }
 
@@ -290,31 +286,18 @@ public final class Strings {
             return Answer.ZERO;
         }
         return RedisType.update(
-                writing,
-                KIND.key(request, 1),
-                new Operation.Assign(request.word(2)),
-                () -> Answer.ONE);
+                        writing, KIND.key(request, 1), new Operation.Assign(request.word(2)))
+                .then(Answer.ONE);
     }
 
-    private static Answer getAndSet(Writing writing, Request request) {
-        return KIND.change(
-                writing,
-                request,
-                (key, before) ->
-                        assign(writing, key, request.word(2)) instanceof Answer.Failure failure
-                                ? failure
-                                : new Answer.Value(before));
+    private static Answer getAndSet(Writing writing, Request request, StringValue before) {
+        return assign(writing, KIND.key(request, 1), request.word(2))
+                .then(new Answer.Value(before));
     }
 
-    private static Answer getAndDelete(Writing writing, Request request) {
-        return KIND.change(
-                writing,
-                request,
-                (key, before) ->
-                        request.deleting().delete(writing, key.bucket(), key.key())
-                                        instanceof Answer.Failure failure
-                                ? failure
-                                : new Answer.Value(before));
+    private static Answer getAndDelete(Writing writing, Request request, StringValue before) {
+        var deleted = request.deleting().delete(writing, request.bucket(), request.word(1));
+        return deleted.then(new Answer.Value(before));
     }
 
     private static Answer setAll(Writing writing, Request request) {
@@ -340,7 +323,7 @@ public final class Strings {
                 return Answer.ZERO;
             }
         }
-        return setAll(writing, request) instanceof Answer.Failure failure ? failure : Answer.ONE;
+        return setAll(writing, request).then(Answer.ONE);
     }
 
     private static Answer incrementBy(Writing writing, Request request) {
@@ -388,24 +371,20 @@ public final class Strings {
                 : new Operation.IncrementDecimal(Decimal.of(BigDecimal.valueOf(n)).orElseThrow());
     }
 
-    private static Answer addNumber(Writing writing, Request request) {
-        return KIND.change(
+    private static Answer addNumber(Writing writing, Request request, StringValue string) {
+        var key = KIND.key(request, 1);
+        var before = number(string);
+        var more = Decimal.read(request.word(2));
+        if (before.isEmpty() || more.isEmpty()) {
+            return before.isPresent() && isInfinite(request.word(2))
+                    ? Errors.NOT_FINITE
+                    : Errors.NOT_A_FLOAT;
+        }
+        return RedisType.update(
                 writing,
-                request,
-                (key, string) -> {
-                    var before = number(string);
-                    var more = Decimal.read(request.word(2));
-                    if (before.isEmpty() || more.isEmpty()) {
-                        return before.isPresent() && isInfinite(request.word(2))
-                                ? Errors.NOT_FINITE
-                                : Errors.NOT_A_FLOAT;
-                    }
-                    return RedisType.update(
-                            writing,
-                            key,
-                            increment(writing, before.get(), more.get()),
-                            () -> new Answer.Bulk(writing.read(key).value()));
-                });
+                key,
+                increment(writing, before.get(), more.get()),
+                () -> new Answer.Bulk(writing.read(key).value()));
     }
 
     private static boolean isInfinite(Bytes word) {

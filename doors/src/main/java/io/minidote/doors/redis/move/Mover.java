@@ -242,7 +242,7 @@ final class Mover {
                         });
             }
         }
-        return new Answer.Many(found.stream().<Answer>map(Answer.Bulk::new).toList());
+        return Answer.list(found, Answer.Bulk::new);
     }
 
     // --- the old database

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// The answer to a command, before it becomes bytes of RESP2 or RESP3.
 public sealed interface Answer {
@@ -112,10 +111,6 @@ public sealed interface Answer {
         public Each {
             things = List.copyOf(things);
         }
-
-        public Stream<Answer> answers() {
-            return things.stream().map(answer);
-        }
     }
 
     /// An answer without a question: a push in RESP3, an array in RESP2.
@@ -174,6 +169,11 @@ public sealed interface Answer {
 
     record Truth(boolean value) implements Answer {}
 
+    /// The result of a step that may fail: this if it is an error, or else `done`.
+    default Answer then(Answer done) {
+        return this instanceof Failure ? this : done;
+    }
+
     static Answer error(String why) {
         return new Failure("ERR " + why);
     }
@@ -186,6 +186,11 @@ public sealed interface Answer {
         return value == 0 ? ZERO : value == 1 ? ONE : new Whole(value);
     }
 
+    /// 1 or 0, in both protocols.
+    static Answer flag(boolean isSet) {
+        return isSet ? ONE : ZERO;
+    }
+
     /// A number with all its digits: a double in RESP3.
     static Answer decimal(BigDecimal value) {
         var text = value.stripTrailingZeros().toPlainString();
@@ -195,11 +200,16 @@ public sealed interface Answer {
     }
 
     static Answer bulks(List<String> texts) {
-        return new Many(texts.stream().map(Answer::bulk).toList());
+        return list(texts, Answer::bulk);
     }
 
     static Answer many(Answer... elements) {
         return new Many(List.of(elements));
+    }
+
+    /// An array with one answer for each thing. Unlike [Each], it makes them at once.
+    static <T> Answer list(Collection<T> things, Function<T, Answer> answer) {
+        return new Many(things.stream().map(answer).toList());
     }
 
     static List<Answer> bytes(Collection<Bytes> all) {

@@ -221,11 +221,9 @@ public final class Functions {
     private static Answer describe(
             Map<String, Bytes> libraries, Request request, boolean withCode) {
         return new Answer.Apart(() ->
-                new Answer.Many(
-                        libraries.entrySet().stream()
-                                .map(each ->
-                                        describe(each.getKey(), each.getValue(), request, withCode))
-                                .toList()));
+                Answer.list(
+                        libraries.entrySet(),
+                        each -> describe(each.getKey(), each.getValue(), request, withCode)));
     }
 
     private static Optional<Library> examine(Bytes code, Request request) {

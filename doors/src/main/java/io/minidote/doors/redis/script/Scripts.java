@@ -222,11 +222,8 @@ public final class Scripts {
     }
 
     private static Answer exist(ReadContext context, Request request) {
-        return new Answer.Many(
-                request.from(2).stream()
-                        .map(hash ->
-                                text(context, request, hash).isPresent() ? Answer.ONE : Answer.ZERO)
-                        .toList());
+        return Answer.list(
+                request.from(2), hash -> Answer.flag(text(context, request, hash).isPresent()));
     }
 
     private static Answer flush(Writing writing, Request request) {

@@ -128,7 +128,28 @@ public abstract class RedisType<S extends Crdt<S, O, E>, O, E> {
                 : Errors.WRONG_TYPE;
     }
 
-    /// Updates an object. Replies with the result of `then`, or with the reason if it was refused.
+    /// The same as the action of a row.
+    public final Command.Changing changing(Update<S> update) {
+        return (writing, request) ->
+                RedisTypes.fits(writing.types(request.bucket(), request.word(1)), type)
+                        ? update.answer(writing, request, writing.read(key(request, 1)))
+                        : Errors.WRONG_TYPE;
+    }
+
+    @FunctionalInterface
+    public interface Update<S> {
+        Answer answer(Writing writing, Request request, S before);
+    }
+
+    /// Updates an object. Replies with OK, or with the reason if it was refused.
+    public static <S extends Crdt<S, O, E>, O, E> Answer update(
+            Writing writing, Key<S, O, E> key, O operation) {
+        return writing.update(key, operation) instanceof Prepared.Refused<E>(var why)
+                ? Answer.error(why)
+                : Answer.OK;
+    }
+
+    /// The same for a reply that depends on the update.
     public static <S extends Crdt<S, O, E>, O, E> Answer update(
             Writing writing, Key<S, O, E> key, O operation, Supplier<Answer> then) {
         return writing.update(key, operation) instanceof Prepared.Refused<E>(var why)

@@ -257,7 +257,7 @@ final class DocumentUpdates {
                         instanceof Answer.Failure failure) {
             return failure;
         }
-        return exists ? Answer.ONE : Answer.ZERO;
+        return Answer.flag(exists);
     }
 
     private static Answer clear(Writing writing, Request request) {
@@ -301,7 +301,7 @@ final class DocumentUpdates {
         var flags = editor(writing, request, path).toggle();
         return path.isLegacy()
                 ? last(flags, "not a bool", flag -> Answer.bulk(flag.toString()))
-                : each(flags, flag -> flag ? Answer.ONE : Answer.ZERO);
+                : each(flags, flag -> Answer.flag(flag));
     }
 
     private static Answer appendText(Writing writing, Request request) {

@@ -38,7 +38,7 @@ public final class StreamClaims {
                             Keys.ONE.as(KeyAccess.UPDATED),
                             "Makes entries pending for a consumer that have been pending for long.",
                             CONCURRENT,
-                            StreamClaims::claim,
+                            Streams.KIND.changing(StreamClaims::claim),
                             KeyEvent.renaming("xgroup-setid", KeyEvent.NONE),
                             Fact.Differs.CLAIM),
                     STREAM.write(
@@ -75,6 +75,11 @@ public final class StreamClaims {
             this.justIds = justIds;
         }
 
+        /// The number of deliveries after a claim.
+        private long counted(long before) {
+            return justIds ? before : StreamReleases.again(before);
+        }
+
         private void add(StreamId id, long deliveries) {
             claimed.add(new Claimed(id, deliveries));
             answers.add(
@@ -86,11 +91,7 @@ public final class StreamClaims {
             var key = Streams.KIND.key(request, 1);
             var group = request.word(2);
             if (!gone.isEmpty()
-                    && RedisType.update(
-                                    writing,
-                                    key,
-                                    new StreamOperation.Acknowledge(group, gone),
-                                    () -> Answer.OK)
+                    && RedisType.update(writing, key, new StreamOperation.Acknowledge(group, gone))
                             instanceof Answer.Failure failure) {
                 return failure;
             }
@@ -109,21 +110,11 @@ public final class StreamClaims {
 
     /// @param millis the time of delivery to record
     private record Options(
-            OptionalLong millis,
-            OptionalLong deliveries,
-            boolean force,
-            boolean justIds,
-            StreamId last) {}
+            long millis, OptionalLong deliveries, boolean force, boolean justIds, StreamId last) {}
 
-    private static Answer claim(Writing writing, Request request) {
-        return Streams.KIND.change(
-                writing,
-                request,
-                (_, stream) ->
-                        stream.group(request.word(2))
-                                .map(group -> claim(writing, request, stream, group))
-                                .orElseGet(() ->
-                                        StreamGroups.noGroup(request.word(1), request.word(2))));
+    private static Answer claim(Writing writing, Request request, EntryStream stream) {
+        return StreamGroups.withGroup(
+                request, stream, group -> claim(writing, request, stream, group));
     }
 
     private static Answer claim(
@@ -154,24 +145,17 @@ public final class StreamClaims {
                 var count = pending.map(each -> each.delivery().count()).orElse(1L);
                 var since = pending.map(each -> each.delivery().millis()).orElse(Long.MIN_VALUE);
                 if (since == Long.MIN_VALUE || idle == 0 || now - since >= idle) {
-                    claiming.add(
-                            id,
-                            options.deliveries()
-                                    .orElse(
-                                            options.justIds()
-                                                    ? count
-                                                    : StreamReleases.again(count)));
+                    claiming.add(id, options.deliveries().orElse(claiming.counted(count)));
                 }
             }
         }
-        return claiming.end(writing, request, options.millis().orElse(now))
-                        instanceof Answer.Failure failure
+        return claiming.end(writing, request, options.millis()) instanceof Answer.Failure failure
                 ? failure
                 : new Answer.Many(claiming.answers);
     }
 
     private static Options options(OptionReader options, long now) {
-        var millis = OptionalLong.empty();
+        var millis = now;
         var deliveries = OptionalLong.empty();
         var force = false;
         var justIds = false;
@@ -182,9 +166,9 @@ public final class StreamClaims {
             } else if (options.skips("JUSTID", 0)) {
                 justIds = true;
             } else if (options.skips("IDLE", 1)) {
-                millis = OptionalLong.of(now - options.nextInteger(invalid("IDLE")));
+                millis = now - options.nextInteger(invalid("IDLE"));
             } else if (options.skips("TIME", 1)) {
-                millis = OptionalLong.of(options.nextInteger(invalid("TIME")));
+                millis = options.nextInteger(invalid("TIME"));
             } else if (options.skips("RETRYCOUNT", 1)) {
                 var count = options.nextInteger(invalid("RETRYCOUNT"));
                 deliveries = count < 0 ? OptionalLong.empty() : OptionalLong.of(count);
@@ -196,13 +180,8 @@ public final class StreamClaims {
                                 .formatted(Errors.shortened(options.next())));
             }
         }
-        var said = millis.orElse(now);
         return new Options(
-                OptionalLong.of(said < 0 || said > now ? now : said),
-                deliveries,
-                force,
-                justIds,
-                last);
+                millis < 0 || millis > now ? now : millis, deliveries, force, justIds, last);
     }
 
     private static Answer invalid(String option) {
@@ -232,28 +211,26 @@ public final class StreamClaims {
         if (options.failure().isPresent()) {
             return options.failure().get();
         }
-        var most = count;
-        var onlyIds = justIds;
+        var search = new Search(from, idle, count, justIds);
         return Streams.KIND.change(
                 writing,
                 request,
                 (_, stream) ->
-                        stream.group(request.word(2))
-                                .map(group ->
-                                        claimSome(
-                                                writing,
-                                                request,
-                                                group,
-                                                new Claiming(stream, onlyIds),
-                                                new Search(from, idle, most)))
-                                .orElseGet(() ->
-                                        StreamGroups.noGroup(request.word(1), request.word(2))));
+                        StreamGroups.withGroup(
+                                request,
+                                stream,
+                                group -> claimSome(writing, request, stream, group, search)));
     }
 
-    private record Search(StreamId from, long idle, long most) {}
+    private record Search(StreamId from, long idle, long most, boolean justIds) {}
 
     private static Answer claimSome(
-            Writing writing, Request request, StreamGroup group, Claiming claiming, Search search) {
+            Writing writing,
+            Request request,
+            EntryStream stream,
+            StreamGroup group,
+            Search search) {
+        var claiming = new Claiming(stream, search.justIds());
         var now = writing.time().millis();
         var attempts = search.most() * ATTEMPTS;
         var next = StreamId.ZERO;
@@ -267,11 +244,7 @@ public final class StreamClaims {
             if (!claiming.stream.contains(pending.id())) {
                 claiming.gone.add(pending.id());
             } else if (search.idle() == 0 || now - delivery.millis() >= search.idle()) {
-                claiming.add(
-                        pending.id(),
-                        claiming.justIds
-                                ? delivery.count()
-                                : StreamReleases.again(delivery.count()));
+                claiming.add(pending.id(), claiming.counted(delivery.count()));
             }
         }
         return claiming.end(writing, request, now) instanceof Answer.Failure failure
@@ -279,6 +252,6 @@ public final class StreamClaims {
                 : Answer.many(
                         Streams.id(next),
                         new Answer.Many(claiming.answers),
-                        new Answer.Many(claiming.gone.stream().<Answer>map(Streams::id).toList()));
+                        Answer.list(claiming.gone, Streams::id));
     }
 }

@@ -86,6 +86,6 @@ record StreamConsumer(Request request, Bytes key, Bytes group, Bytes name) {
     }
 
     private Answer update(Writing writing, StreamOperation operation) {
-        return RedisType.update(writing, stream(), operation, () -> Answer.OK);
+        return RedisType.update(writing, stream(), operation);
     }
 }

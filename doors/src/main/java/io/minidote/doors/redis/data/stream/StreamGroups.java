@@ -25,6 +25,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 
 /// Commands that manage consumer groups, and show their pending entries.
 public final class StreamGroups {
@@ -103,6 +104,14 @@ public final class StreamGroups {
                         .formatted(Errors.shortened(key), Errors.shortened(group)));
     }
 
+    /// Makes the reply from the group in word 2.
+    static Answer withGroup(
+            Request request, EntryStream stream, Function<StreamGroup, Answer> answer) {
+        return stream.group(request.word(2))
+                .map(answer)
+                .orElseGet(() -> noGroup(request.word(1), request.word(2)));
+    }
+
     static Answer noSuchGroup(Bytes key, Bytes group) {
         return new Answer.Failure(
                 "NOGROUP No such consumer group '%s' for key name '%s'"
@@ -130,9 +139,8 @@ public final class StreamGroups {
                                 .orElseGet(() -> noSuchGroup(request.word(2), name)));
     }
 
-    private static Answer update(
-            Writing writing, Request request, StreamOperation operation, Answer done) {
-        return RedisType.update(writing, Streams.KIND.key(request, 2), operation, () -> done);
+    private static Answer update(Writing writing, Request request, StreamOperation operation) {
+        return RedisType.update(writing, Streams.KIND.key(request, 2), operation);
     }
 
     /// Parses the options after an id.
@@ -156,15 +164,6 @@ public final class StreamGroups {
 
     private static Optional<StreamId> place(EntryStream stream, Bytes word) {
         return word.text().equals("$") ? Optional.of(stream.lastId()) : StreamId.parse(word, 0);
-    }
-
-    /// The ids `-` and `+`, which only SETID accepts.
-    private static Optional<StreamId> end(Bytes word) {
-        return switch (word.text()) {
-            case "-" -> Optional.of(StreamId.ZERO);
-            case "+" -> Optional.of(StreamId.GREATEST);
-            default -> Optional.empty();
-        };
     }
 
     private static Answer create(Writing writing, Request request) {
@@ -193,10 +192,7 @@ public final class StreamGroups {
             return failure;
         }
         return update(
-                writing,
-                request,
-                new StreamOperation.CreateGroup(request.word(3), after.get()),
-                Answer.OK);
+                writing, request, new StreamOperation.CreateGroup(request.word(3), after.get()));
     }
 
     private static Answer move(Writing writing, Request request) {
@@ -209,10 +205,10 @@ public final class StreamGroups {
                 writing,
                 request,
                 (stream, _) ->
-                        end(request.word(4))
+                        OptionReader.end(request.word(4))
                                 .or(() -> place(stream, request.word(4)))
                                 .map(after -> new StreamOperation.MoveGroup(request.word(3), after))
-                                .map(move -> update(writing, request, move, Answer.OK))
+                                .map(move -> update(writing, request, move))
                                 .orElse(OptionReader.INVALID_ID));
     }
 
@@ -222,42 +218,35 @@ public final class StreamGroups {
                 request,
                 (stream, group) ->
                         stream.hasGroup(group)
-                                ? update(
-                                        writing,
-                                        request,
-                                        new StreamOperation.DestroyGroup(group),
-                                        Answer.ONE)
+                                ? update(writing, request, new StreamOperation.DestroyGroup(group))
+                                        .then(Answer.ONE)
                                 : Answer.ZERO);
     }
 
     private static Answer createConsumer(Writing writing, Request request) {
+        var name = request.word(4);
+        var create = new StreamOperation.CreateConsumer(request.word(3), name);
         return ofGroup(
                 writing,
                 request,
                 (_, group) ->
-                        group.has(request.word(4))
+                        group.has(name)
                                 ? Answer.ZERO
-                                : update(
-                                        writing,
-                                        request,
-                                        new StreamOperation.CreateConsumer(
-                                                request.word(3), request.word(4)),
-                                        Answer.ONE));
+                                : update(writing, request, create).then(Answer.ONE));
     }
 
     private static Answer deleteConsumer(Writing writing, Request request) {
+        var name = request.word(4);
+        var delete = new StreamOperation.DeleteConsumer(request.word(3), name);
         return ofGroup(
                 writing,
                 request,
-                (_, group) ->
-                        group.has(request.word(4))
-                                ? update(
-                                        writing,
-                                        request,
-                                        new StreamOperation.DeleteConsumer(
-                                                request.word(3), request.word(4)),
-                                        Answer.number(group.countOwned(request.word(4))))
-                                : Answer.ZERO);
+                (_, group) -> {
+                    var pending = Answer.number(group.countOwned(name));
+                    return group.has(name)
+                            ? update(writing, request, delete).then(pending)
+                            : Answer.ZERO;
+                });
     }
 
     // --- what is pending
@@ -283,7 +272,7 @@ public final class StreamGroups {
                         return options.failure().orElse(Answer.ZERO);
                     }
                     var all = new StreamOperation.Acknowledge(request.word(2), List.copyOf(ids));
-                    return RedisType.update(writing, key, all, () -> Answer.number(ids.size()));
+                    return RedisType.update(writing, key, all).then(Answer.number(ids.size()));
                 });
     }
 
@@ -296,15 +285,11 @@ public final class StreamGroups {
         if (options.failure().isPresent()) {
             return options.failure().get();
         }
-        return Streams.KIND.look(
-                context,
-                request,
-                stream ->
-                        stream.group(request.word(2))
-                                .map(group ->
-                                        wanted.map(some -> list(group, some, context.now()))
-                                                .orElseGet(() -> sum(group)))
-                                .orElseGet(() -> noGroup(request.word(1), request.word(2))));
+        Function<StreamGroup, Answer> describe =
+                group ->
+                        wanted.map(some -> list(group, some, context.now()))
+                                .orElseGet(() -> sum(group));
+        return Streams.KIND.look(context, request, stream -> withGroup(request, stream, describe));
     }
 
     private record Wanted(

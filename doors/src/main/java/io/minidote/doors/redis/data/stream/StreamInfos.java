@@ -46,14 +46,7 @@ public final class StreamInfos {
                             Manner.READS,
                             Keys.SECOND,
                             "Describes the consumer groups of a stream.",
-                            (context, request) ->
-                                    look(
-                                            context,
-                                            request,
-                                            stream ->
-                                                    each(
-                                                            StreamProducers.otherGroups(stream),
-                                                            name -> group(stream, name))),
+                            (context, request) -> look(context, request, StreamInfos::groups),
                             Fact.Work.SHORT),
                     STREAM.read(
                             "xinfo|consumers key group",
@@ -82,10 +75,6 @@ public final class StreamInfos {
                 .orElse(Errors.WRONG_TYPE);
     }
 
-    private static Answer each(List<Bytes> names, Function<Bytes, Answer> answer) {
-        return new Answer.Each<>(names, answer);
-    }
-
     private static Answer stream(ReadContext context, Request request) {
         var options = new OptionReader(request, 3);
         var isFull = options.skips("FULL", 0);
@@ -98,16 +87,11 @@ public final class StreamInfos {
         }
         var now = context.now();
         var most = Streams.most(count < 0 ? SHOWN : count);
-        return options.failure()
-                .orElseGet(() ->
-                        look(
-                                context,
-                                request,
-                                stream ->
-                                        Answer.pairs(
-                                                isFull
-                                                        ? full(request, stream, most, now)
-                                                        : brief(stream, now))));
+        Function<EntryStream, Answer> describe =
+                stream ->
+                        Answer.pairs(
+                                isFull ? full(request, stream, most, now) : brief(stream, now));
+        return options.unlessFailed(() -> look(context, request, describe));
     }
 
     private static SequencedMap<String, Answer> about(EntryStream stream, long now) {
@@ -156,13 +140,17 @@ public final class StreamInfos {
         about.put("entries", Streams.entries(stream.range(StreamId.ZERO, StreamId.GREATEST, most)));
         about.put(
                 "groups",
-                each(
+                new Answer.Each<>(
                         StreamProducers.otherGroups(stream),
                         name -> fullGroup(request, stream, name, most)));
         return about;
     }
 
     // --- groups
+
+    private static Answer groups(EntryStream stream) {
+        return new Answer.Each<>(StreamProducers.otherGroups(stream), name -> group(stream, name));
+    }
 
     private static Answer group(EntryStream stream, Bytes name) {
         var group = stream.group(name).orElseThrow();
@@ -194,13 +182,12 @@ public final class StreamInfos {
         about.put("nacked-count", Answer.number(StreamReleases.count(group)));
         about.put(
                 "pending",
-                new Answer.Many(
-                        group.pending().slice(0, Math.min(most, group.pending().size())).stream()
-                                .<Answer>map(pending -> pending(pending, true))
-                                .toList()));
+                Answer.list(
+                        group.pending().slice(0, Math.min(most, group.pending().size())),
+                        pending -> pending(pending, true)));
         about.put(
                 "consumers",
-                each(
+                new Answer.Each<>(
                         StreamReleases.consumerNames(group),
                         each -> fullConsumer(group, named(request, name, each), most)));
         return Answer.pairs(about);
@@ -231,10 +218,9 @@ public final class StreamInfos {
         about.put("pel-count", Answer.number(group.countOwned(name)));
         about.put(
                 "pending",
-                new Answer.Many(
-                        group.owned(name, StreamId.ZERO, most).stream()
-                                .map(id -> pending(group.find(id).orElseThrow(), false))
-                                .toList()));
+                Answer.list(
+                        group.owned(name, StreamId.ZERO, most),
+                        id -> pending(group.find(id).orElseThrow(), false)));
         return Answer.pairs(about);
     }
 
@@ -246,7 +232,7 @@ public final class StreamInfos {
                     var group = stream.group(request.word(3)).orElse(null);
                     return group == null
                             ? StreamGroups.noSuchGroup(request.word(2), request.word(3))
-                            : each(
+                            : new Answer.Each<>(
                                     StreamReleases.consumerNames(group),
                                     name -> consumer(request, group, name, context.now()));
                 });

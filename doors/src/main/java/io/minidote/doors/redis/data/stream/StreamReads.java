@@ -42,6 +42,11 @@ public final class StreamReads {
     /// The id that stands for the last entry in XREAD.
     private static final String LAST = "+";
 
+    private static final String MEANINGLESS =
+            "The %1$s ID is meaningless in the context of XREADGROUP: you want to read the history"
+                    + " of this consumer by specifying a proper ID, or use the > ID to get new"
+                    + " messages. The %1$s ID would just return an empty result set.";
+
     /// Maximum number of entries of one stream in a reply. Readers ask again for the rest.
     private static final int MOST = 10_000;
 
@@ -292,18 +297,15 @@ public final class StreamReads {
             Answer found,
             Function<Writing, Answer> again,
             List<Change<?, ?, ?>> meanwhile) {
-        return asked.atMost()
-                .map(atMost ->
-                        Blocking.orLater(
-                                found,
-                                asked.keys().stream()
-                                        .<Key<?, ?, ?>>map(key ->
-                                                new Key<>(request.bucket(), key, EntryStream.TYPE))
-                                        .toList(),
-                                atMost,
-                                again,
-                                meanwhile))
-                .orElse(found);
+        if (asked.atMost().isEmpty()) {
+            return found;
+        }
+        var streams =
+                asked.keys().stream()
+                        .<Key<?, ?, ?>>map(
+                                key -> new Key<>(request.bucket(), key, EntryStream.TYPE))
+                        .toList();
+        return Blocking.orLater(found, streams, asked.atMost().get(), again, meanwhile);
     }
 
     // --- XREADGROUP
@@ -365,21 +367,8 @@ public final class StreamReads {
                                             Errors.shortened(asked.group()))));
         }
         var word = asked.ids().get(i);
-        if (word.text().equals("$")) {
-            return Optional.of(
-                    Answer.error(
-                            "The $ ID is meaningless in the context of XREADGROUP: you want to read"
-                                    + " the history of this consumer by specifying a proper ID, or"
-                                    + " use the > ID to get new messages. The $ ID would just return"
-                                    + " an empty result set."));
-        }
-        if (word.text().equals(LAST)) {
-            return Optional.of(
-                    Answer.error(
-                            "The + ID is meaningless in the context of XREADGROUP: you want to read"
-                                    + " the history of this consumer by specifying a proper ID, or"
-                                    + " use the > ID to get new messages. The + ID would just return"
-                                    + " an empty result set."));
+        if (word.text().equals("$") || word.text().equals(LAST)) {
+            return Optional.of(Answer.error(MEANINGLESS.formatted(word.text())));
         }
         return isNew(word) || StreamId.parse(word, 0).isPresent()
                 ? Optional.empty()
@@ -423,9 +412,7 @@ public final class StreamReads {
         var stream = writing.read(consumer.stream());
         var due = stream.due(stream.group(asked.group()).orElseThrow(), most);
         if (due.isEmpty() && answers.isEmpty()) {
-            return polls && consumer.poll(writing) instanceof Answer.Failure failure
-                    ? failure
-                    : Answer.NO_ARRAY;
+            return polls ? consumer.poll(writing).then(Answer.NO_ARRAY) : Answer.NO_ARRAY;
         }
         var done = consumer.deliver(writing, most, asked.keeps());
         if (claims) {
@@ -451,14 +438,10 @@ public final class StreamReads {
             var entry = stream.range(id, id, 1).stream().findFirst();
             answers.add(
                     entry.map(Streams::entry)
-                            .orElseGet(() ->
-                                    new Answer.Many(List.of(Streams.id(id), Answer.NO_ARRAY))));
+                            .orElseGet(() -> Answer.many(Streams.id(id), Answer.NO_ARRAY)));
             if (entry.isPresent()) {
-                again.add(
-                        new Claimed(
-                                id,
-                                StreamReleases.again(
-                                        group.find(id).orElseThrow().delivery().count())));
+                var deliveries = group.find(id).orElseThrow().delivery().count();
+                again.add(new Claimed(id, StreamReleases.again(deliveries)));
             }
         }
         var done = consumer.claim(writing, writing.time().millis(), again);

@@ -38,11 +38,7 @@ public final class StreamReleases {
                     "Releases pending entries, so that other consumers can claim them at once.",
                     "counts as a claim: the newest wins, and the entry stays pending despite a"
                             + " concurrent XACK",
-                    (writing, request) ->
-                            Streams.KIND.change(
-                                    writing,
-                                    request,
-                                    (_, stream) -> release(writing, request, stream)));
+                    Streams.KIND.changing(StreamReleases::release));
 
     private static final Comparator<StreamGroup.Pending> LONGEST_IDLE =
             Comparator.<StreamGroup.Pending>comparingLong(each -> each.delivery().millis())
@@ -124,21 +120,12 @@ public final class StreamReleases {
         for (var id : options.ids(words)) {
             var pending = group.find(id);
             if (pending.isPresent() || forces && stream.contains(id)) {
-                var before =
-                        released.getOrDefault(
-                                        id,
-                                        new Claimed(
-                                                id,
-                                                pending.map(each -> each.delivery().count())
-                                                        .orElse(0L)))
-                                .deliveries();
-                released.put(
-                        id,
-                        new Claimed(
-                                id,
-                                given >= 0
-                                        ? given
-                                        : mode.equals("FAIL") ? before : Math.max(0, before - 1)));
+                long before =
+                        released.containsKey(id)
+                                ? released.get(id).deliveries()
+                                : pending.map(each -> each.delivery().count()).orElse(0L);
+                var usual = mode.equals("FAIL") ? before : Math.max(0, before - 1);
+                released.put(id, new Claimed(id, given >= 0 ? given : usual));
                 count++;
             }
         }

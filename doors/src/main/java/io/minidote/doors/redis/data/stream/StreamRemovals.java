@@ -33,12 +33,7 @@ public final class StreamRemovals {
                                     + "groups have acknowledged them.",
                             "a concurrent delivery stays pending, without its entry; ACKED looks at"
                                     + " this replica",
-                            (writing, request) ->
-                                    Streams.KIND.change(
-                                            writing,
-                                            request,
-                                            (_, stream) ->
-                                                    remove(writing, request, stream, false))),
+                            removing(false)),
                     STREAM.write(
                             "xackdel key group " + StreamReferences.USAGE + " IDS numids id …",
                             Manner.TAKES_AT_ONCE,
@@ -46,17 +41,17 @@ public final class StreamRemovals {
                             "Acknowledges entries, and removes them as XDELEX does.",
                             "as XACK and XDELEX. With ACKED, an entry stays if its last two groups"
                                     + " acknowledge it concurrently; XTRIM with ACKED removes it",
-                            (writing, request) ->
-                                    Streams.KIND.change(
-                                            writing,
-                                            request,
-                                            (_, stream) ->
-                                                    remove(writing, request, stream, true))));
+                            removing(true)));
 
     private static final Answer ABSENT = Answer.number(-1);
     private static final Answer NEEDED = Answer.number(2);
 
     private StreamRemovals() {}
+
+    private static Command.Changing removing(boolean acknowledges) {
+        return Streams.KIND.changing(
+                (writing, request, stream) -> remove(writing, request, stream, acknowledges));
+    }
 
     private static Answer remove(
             Writing writing, Request request, EntryStream stream, boolean acknowledges) {
@@ -85,11 +80,10 @@ public final class StreamRemovals {
         }
         var ids = options.ids(words);
         var chosen = references == null ? StreamReferences.KEEPREF : references;
-        return options.failure()
-                .orElseGet(() ->
-                        acknowledges
-                                ? acknowledge(writing, request, stream, chosen, ids)
-                                : delete(writing, request, stream, chosen, ids));
+        return options.unlessFailed(() ->
+                acknowledges
+                        ? acknowledge(writing, request, stream, chosen, ids)
+                        : delete(writing, request, stream, chosen, ids));
     }
 
     private static Answer delete(

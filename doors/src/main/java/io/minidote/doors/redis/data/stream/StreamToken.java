@@ -157,9 +157,7 @@ public record StreamToken(Bytes producer, Bytes token) {
             options.fail("At least one parameter must be specified");
         }
         return ofStream(
-                writing,
-                request,
-                () -> options.failure().orElseGet(() -> set(writing, request, values)));
+                writing, request, () -> options.unlessFailed(() -> set(writing, request, values)));
     }
 
     private static Answer set(Writing writing, Request request, Map<Figure, Long> values) {
@@ -188,9 +186,8 @@ public record StreamToken(Bytes producer, Bytes token) {
                     (given.producer.length() == 0 ? "producer" : "idempotent")
                             + " ID must be non-empty");
         }
-        return options.failure()
-                .orElseGet(
-                        () -> ofStream(writing, request, () -> given.record(writing, request, id)));
+        return options.unlessFailed(
+                () -> ofStream(writing, request, () -> given.record(writing, request, id)));
     }
 
     private Answer record(Writing writing, Request request, StreamId id) {

@@ -81,7 +81,7 @@ public final class Streams {
                             Keys.ONE.as(KeyAccess.SHORTENED),
                             "Removes entries, and returns how many there were.",
                             REMOVES,
-                            Streams::delete),
+                            KIND.changing(Streams::delete)),
                     STREAM.write(
                             "xtrim key MAXLEN|MINID [=|~] threshold [LIMIT count] "
                                     + StreamReferences.USAGE,
@@ -120,7 +120,7 @@ public final class Streams {
     }
 
     static Answer entries(List<StreamEntry> entries) {
-        return new Answer.Many(entries.stream().map(Streams::entry).toList());
+        return Answer.list(entries, Streams::entry);
     }
 
     /// Converts a count; 0 means no limit.
@@ -134,8 +134,7 @@ public final class Streams {
                 ? RedisType.update(
                         writing,
                         KIND.key(request, key),
-                        new StreamOperation.SetLast(StreamId.ZERO, OptionalLong.empty()),
-                        () -> Answer.OK)
+                        new StreamOperation.SetLast(StreamId.ZERO, OptionalLong.empty()))
                 : Errors.noStreamsYet(writing);
     }
 
@@ -298,26 +297,17 @@ public final class Streams {
                                                         : stream.range(first, second, most(most))));
     }
 
-    private static Answer delete(Writing writing, Request request) {
-        return KIND.change(
-                writing,
-                request,
-                (_, stream) -> {
-                    if (!stream.exists()) {
-                        return Answer.ZERO;
-                    }
-                    var ids = new ArrayList<StreamId>();
-                    var options = new OptionReader(request, 2);
-                    while (options.hasNext()) {
-                        ids.add(options.nextId(0));
-                    }
-                    return options.failure()
-                            .orElseGet(() ->
-                                    remove(
-                                            writing,
-                                            request,
-                                            List.of(new StreamOperation.Delete(ids))));
-                });
+    private static Answer delete(Writing writing, Request request, EntryStream stream) {
+        if (!stream.exists()) {
+            return Answer.ZERO;
+        }
+        var ids = new ArrayList<StreamId>();
+        var options = new OptionReader(request, 2);
+        while (options.hasNext()) {
+            ids.add(options.nextId(0));
+        }
+        return options.unlessFailed(
+                () -> remove(writing, request, List.of(new StreamOperation.Delete(ids))));
     }
 
     private static Answer trim(Writing writing, Request request) {
@@ -329,12 +319,11 @@ public final class Streams {
             }
         }
         var trim = trimming.end(options, true);
-        return options.failure()
-                .orElseGet(() ->
-                        KIND.change(
-                                writing,
-                                request,
-                                (_, stream) -> remove(writing, request, trim.of(stream))));
+        return options.unlessFailed(() ->
+                KIND.change(
+                        writing,
+                        request,
+                        (_, stream) -> remove(writing, request, trim.of(stream))));
     }
 
     /// Removes entries, and replies with their number.
@@ -369,12 +358,11 @@ public final class Streams {
             }
         }
         var number = added;
-        return options.failure()
-                .orElseGet(() ->
-                        KIND.change(
-                                writing,
-                                request,
-                                (_, stream) -> setLast(writing, request, stream, id, number)));
+        return options.unlessFailed(() ->
+                KIND.change(
+                        writing,
+                        request,
+                        (_, stream) -> setLast(writing, request, stream, id, number)));
     }
 
     private static Answer setLast(
@@ -391,9 +379,6 @@ public final class Streams {
                     "The entries_added specified in XSETID is smaller than the target stream length");
         }
         return RedisType.update(
-                writing,
-                KIND.key(request, 1),
-                new StreamOperation.SetLast(id, added),
-                () -> Answer.OK);
+                writing, KIND.key(request, 1), new StreamOperation.SetLast(id, added));
     }
 }

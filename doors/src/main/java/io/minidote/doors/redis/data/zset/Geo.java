@@ -13,9 +13,12 @@ import io.minidote.doors.redis.command.KeyAccess;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.data.OptionReader;
 import io.minidote.doors.redis.data.zset.Area.Found;
 import io.minidote.doors.redis.data.zset.GeoScores.Place;
 import io.minidote.doors.redis.data.zset.GeoScores.Unit;
+import io.minidote.doors.redis.data.zset.GeoSearch.Asked;
+import io.minidote.doors.redis.data.zset.GeoSearch.Form;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.math.BigDecimal;
@@ -23,7 +26,6 @@ import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -44,7 +46,7 @@ public final class Geo {
             " FROMLONLAT can stand in place of FROMMEMBER, BYBOX in place of BYRADIUS, and"
                     + " BYPOLYGON in place of both.";
 
-    private static final Answer NO_UNIT =
+    static final Answer NO_UNIT =
             Answer.error("unsupported unit provided. please use M, KM, FT, MI");
 
     public static final List<Command> COMMANDS =
@@ -69,32 +71,22 @@ public final class Geo {
                             Manner.READS,
                             Keys.ONE,
                             "Returns the standard geohashes of members.",
-                            (context, request) ->
-                                    each(
-                                            context,
-                                            request,
-                                            score -> Answer.bulk(GeoScores.hash(score)),
-                                            Answer.NIL),
+                            each(score -> Answer.bulk(GeoScores.hash(score)), Answer.NIL),
                             Fact.Work.SHORT),
                     GEO.read(
                             "geopos key [member …]",
                             Manner.READS,
                             Keys.ONE,
                             "Returns the coordinates of members.",
-                            (context, request) ->
-                                    each(
-                                            context,
-                                            request,
-                                            score -> GeoScores.answer(GeoScores.of(score)),
-                                            Answer.NO_ARRAY),
+                            each(score -> GeoScores.answer(GeoScores.of(score)), Answer.NO_ARRAY),
                             Fact.Work.SHORT),
                     GEO.read(
                             "geosearch key " + AREA + OPTIONS,
                             Manner.READS,
                             Keys.ONE,
                             "The members in a circle, a rectangle or a polygon." + ALTERNATIVES,
-                            (context, request) -> search(context, request, GeoSearch.Form.SEARCH),
-                            near(GeoSearch.Form.SEARCH)),
+                            searching(Form.SEARCH),
+                            near(Form.SEARCH)),
                     GEO.write(
                             "geosearchstore destination source "
                                     + AREA
@@ -103,42 +95,39 @@ public final class Geo {
                             Keys.TWO.as(KeyAccess.REPLACED, KeyAccess.READ),
                             "Stores the result of GEOSEARCH, replacing any value.",
                             STORES,
-                            (writing, request) -> store(writing, request, GeoSearch.Form.STORE)),
+                            storing(Form.STORE)),
                     GEO.write(
                             "georadius key longitude latitude radius unit"
                                     + OPTIONS
                                     + " [STORE key | STOREDIST key]",
                             Manner.ADDS,
-                            storing(6).as(KeyAccess.READ, KeyAccess.REPLACED),
+                            withTarget(6).as(KeyAccess.READ, KeyAccess.REPLACED),
                             "The older name of GEOSEARCH with BYRADIUS.",
                             STORES,
-                            (writing, request) -> store(writing, request, GeoSearch.Form.RADIUS)),
+                            storing(Form.RADIUS)),
                     GEO.write(
                             "georadiusbymember key member radius unit"
                                     + OPTIONS
                                     + " [STORE key | STOREDIST key]",
                             Manner.ADDS,
-                            storing(5).as(KeyAccess.READ, KeyAccess.REPLACED),
+                            withTarget(5).as(KeyAccess.READ, KeyAccess.REPLACED),
                             "The same around a member.",
                             STORES,
-                            (writing, request) ->
-                                    store(writing, request, GeoSearch.Form.RADIUS_BY_MEMBER)),
+                            storing(Form.RADIUS_BY_MEMBER)),
                     GEO.read(
                             "georadius_ro key longitude latitude radius unit" + OPTIONS,
                             Manner.READS,
                             Keys.ONE,
                             "GEORADIUS that only reads.",
-                            (context, request) ->
-                                    search(context, request, GeoSearch.Form.RADIUS_RO),
-                            near(GeoSearch.Form.RADIUS_RO)),
+                            searching(Form.RADIUS_RO),
+                            near(Form.RADIUS_RO)),
                     GEO.read(
                             "georadiusbymember_ro key member radius unit" + OPTIONS,
                             Manner.READS,
                             Keys.ONE,
                             "GEORADIUSBYMEMBER that only reads.",
-                            (context, request) ->
-                                    search(context, request, GeoSearch.Form.RADIUS_BY_MEMBER_RO),
-                            near(GeoSearch.Form.RADIUS_BY_MEMBER_RO)));
+                            searching(Form.RADIUS_BY_MEMBER_RO),
+                            near(Form.RADIUS_BY_MEMBER_RO)));
 
     private Geo() {}
 
@@ -155,42 +144,29 @@ public final class Geo {
         }
         var words = new ArrayList<>(List.of(Bytes.of("ZADD"), request.word(1)));
         words.addAll(options);
-        for (; at < request.size(); at += 3) {
-            var place = place(request, at);
-            if (place instanceof Located.Nowhere(var why)) {
-                return why;
-            }
-            if (place instanceof Located.At(var there)) {
-                words.add(Bytes.of((long) GeoScores.score(there)));
-                words.add(request.word(at + 2));
-            }
+        var places = new OptionReader(request, at);
+        while (places.hasNext()) {
+            place(places).ifPresent(place -> words.add(Bytes.of((long) GeoScores.score(place))));
+            words.add(places.next());
         }
-        return SortedSetAdds.add(writing, request.with(words));
+        return places.unlessFailed(() -> SortedSetAdds.add(writing, request.with(words)));
     }
 
-    /// The place that two words of a request describe.
-    sealed interface Located {
-        record At(Place place) implements Located {}
-
-        record Nowhere(Answer why) implements Located {}
-    }
-
-    static Located place(Request request, int at) {
-        var longitude = request.word(at).number();
-        var latitude = request.word(at + 1).number();
+    static Optional<Place> place(OptionReader words) {
+        var longitude = words.next().number();
+        var latitude = words.next().number();
         if (longitude.isEmpty() || latitude.isEmpty()) {
-            return new Located.Nowhere(Errors.NOT_A_FLOAT);
+            words.fail(Errors.NOT_A_FLOAT);
+            return Optional.empty();
         }
         var place = new Place(longitude.getAsDouble(), latitude.getAsDouble());
-        return place.isValid()
-                ? new Located.At(place)
-                : new Located.Nowhere(
-                        Answer.error(
-                                String.format(
-                                        Locale.ROOT,
-                                        "invalid longitude,latitude pair %s,%s",
-                                        spelled(place.longitude()),
-                                        spelled(place.latitude()))));
+        if (!place.isValid()) {
+            words.fail(
+                    "invalid longitude,latitude pair %s,%s"
+                            .formatted(spelled(place.longitude()), spelled(place.latitude())));
+            return Optional.empty();
+        }
+        return Optional.of(place);
     }
 
     private static String spelled(double degrees) {
@@ -222,56 +198,47 @@ public final class Geo {
                 });
     }
 
-    private static Answer each(
-            ReadContext context, Request request, Function<Double, Answer> answer, Answer missing) {
-        return SortedSets.KIND.look(
-                context,
-                request,
-                set ->
-                        new Answer.Many(
-                                request.from(2).stream()
-                                        .map(member -> {
-                                            var score = set.score(member);
-                                            return score.isPresent()
-                                                    ? answer.apply(score.getAsDouble())
-                                                    : missing;
-                                        })
-                                        .toList()));
+    private static Command.Reading each(Function<Double, Answer> answer, Answer missing) {
+        return SortedSets.KIND.looking((set, request) ->
+                Answer.list(
+                        request.from(2),
+                        member -> {
+                            var score = set.score(member);
+                            return score.isPresent() ? answer.apply(score.getAsDouble()) : missing;
+                        }));
     }
 
     // --- members in an area
 
-    private static Answer search(ReadContext context, Request request, GeoSearch.Form form) {
-        return SortedSets.KIND
-                .find(context, request.bucket(), request.word(1))
-                .map(set ->
-                        switch (GeoSearch.read(request, form, set)) {
-                            case GeoSearch.Asked.Wrong(var why) -> why;
-                            case GeoSearch.Asked.Right(var search) ->
-                                    answer(found(search, set), search);
-                        })
-                .orElse(Errors.WRONG_TYPE);
+    private static Command.Reading searching(Form form) {
+        return SortedSets.KIND.looking((set, request) ->
+                switch (GeoSearch.read(request, form, set)) {
+                    case Asked.Wrong(var why) -> why;
+                    case Asked.Right(var search) -> answer(found(search, set), search);
+                });
     }
 
-    private static Answer store(Writing writing, Request request, GeoSearch.Form form) {
-        var source = request.word(form == GeoSearch.Form.STORE ? 2 : 1);
-        return SortedSets.KIND
-                .find(ReadContext.of(writing), request.bucket(), source)
-                .map(set ->
-                        switch (GeoSearch.read(request, form, set)) {
-                            case GeoSearch.Asked.Wrong(var why) -> why;
-                            case GeoSearch.Asked.Right(var search) ->
-                                    search.target().isEmpty()
-                                            ? answer(found(search, set), search)
-                                            : SortedSets.replace(
-                                                    writing,
-                                                    request.with(
-                                                            List.of(
-                                                                    request.word(0),
-                                                                    search.target().get())),
-                                                    scored(found(search, set), search));
-                        })
-                .orElse(Errors.WRONG_TYPE);
+    private static Command.Changing storing(Form form) {
+        var source = form == Form.STORE ? 2 : 1;
+        return (writing, request) ->
+                SortedSets.KIND
+                        .find(ReadContext.of(writing), request.bucket(), request.word(source))
+                        .map(set ->
+                                switch (GeoSearch.read(request, form, set)) {
+                                    case Asked.Wrong(var why) -> why;
+                                    case Asked.Right(var search) ->
+                                            store(writing, request, search, found(search, set));
+                                })
+                        .orElse(Errors.WRONG_TYPE);
+    }
+
+    private static Answer store(
+            Writing writing, Request request, GeoSearch search, List<Found> found) {
+        if (search.target().isEmpty()) {
+            return answer(found, search);
+        }
+        var atTarget = request.with(List.of(request.word(0), search.target().get()));
+        return SortedSets.replace(writing, atTarget, scored(found, search));
     }
 
     private static List<Found> found(GeoSearch search, ScoredSet set) {
@@ -302,36 +269,31 @@ public final class Geo {
     }
 
     private static Answer answer(List<Found> found, GeoSearch search) {
-        return new Answer.Many(
-                found.stream()
-                        .<Answer>map(each -> {
-                            var member = new Answer.Bulk(each.member().member());
-                            if (!search.withAnything()) {
-                                return member;
-                            }
-                            var words = new ArrayList<Answer>(List.of(member));
-                            if (search.withDistance()) {
-                                words.add(GeoScores.distance(each.distance(), search.unit()));
-                            }
-                            if (search.withHash()) {
-                                words.add(Answer.number((long) each.member().score()));
-                            }
-                            if (search.withPlace()) {
-                                words.add(GeoScores.answer(each.place()));
-                            }
-                            return new Answer.Many(words);
-                        })
-                        .toList());
+        return Answer.list(found, each -> answer(each, search));
     }
 
-    static Answer noUnit() {
-        return NO_UNIT;
+    private static Answer answer(Found found, GeoSearch search) {
+        var member = new Answer.Bulk(found.member().member());
+        if (!search.withAnything()) {
+            return member;
+        }
+        var words = new ArrayList<Answer>(List.of(member));
+        if (search.withDistance()) {
+            words.add(GeoScores.distance(found.distance(), search.unit()));
+        }
+        if (search.withHash()) {
+            words.add(Answer.number((long) found.member().score()));
+        }
+        if (search.withPlace()) {
+            words.add(GeoScores.answer(found.place()));
+        }
+        return new Answer.Many(words);
     }
 
     /// The source, and the key after the last STORE or STOREDIST.
     ///
     /// @param options the position of the first option
-    private static Keys storing(int options) {
+    private static Keys withTarget(int options) {
         return Keys.ONE.and((words, found) -> {
             var last = Optional.<Bytes>empty();
             for (var i = options; i + 1 < words.size(); i++) {
@@ -344,12 +306,11 @@ public final class Geo {
         });
     }
 
-    private static Fact.Work near(GeoSearch.Form form) {
+    private static Fact.Work near(Form form) {
         return (_, context, request) -> {
             var set = context.read(SortedSets.KIND.key(request, 1));
             return set.size() > Fact.Work.MANY
-                            && GeoSearch.read(request, form, set)
-                                    instanceof GeoSearch.Asked.Right(var search)
+                            && GeoSearch.read(request, form, set) instanceof Asked.Right(var search)
                     ? search.area().orElseThrow().near(set, Fact.Work.MANY)
                     : 0;
         };

@@ -1,9 +1,9 @@
 package io.minidote.doors.redis.data.zset;
 
+import io.minidote.doors.redis.data.OptionReader;
 import io.minidote.doors.redis.protocol.Answer;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.util.List;
 import java.util.Optional;
 
 /// Encodes places on the earth as scores of a sorted set, as Redis does: 26 bits of latitude and 26
@@ -57,12 +57,7 @@ final class GeoScores {
         }
 
         static Optional<Unit> of(String word) {
-            for (var unit : values()) {
-                if (unit.name().equals(word)) {
-                    return Optional.of(unit);
-                }
-            }
-            return Optional.empty();
+            return OptionReader.named(values(), word);
         }
     }
 
@@ -138,7 +133,7 @@ final class GeoScores {
     }
 
     static Answer answer(Place place) {
-        return new Answer.Many(List.of(degrees(place.longitude()), degrees(place.latitude())));
+        return Answer.many(degrees(place.longitude()), degrees(place.latitude()));
     }
 
     /// A number with up to 17 decimals; a double in RESP3.

@@ -4,7 +4,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
-import io.minidote.doors.redis.data.zset.Geo.Located;
+import io.minidote.doors.redis.data.OptionReader;
 import io.minidote.doors.redis.data.zset.GeoScores.Place;
 import io.minidote.doors.redis.data.zset.GeoScores.Unit;
 import io.minidote.doors.redis.protocol.Answer;
@@ -38,18 +38,12 @@ record GeoSearch(
 
     /// The commands, each with the index of its first option.
     enum Form {
-        SEARCH(2),
-        STORE(3),
-        RADIUS(6),
-        RADIUS_BY_MEMBER(5),
-        RADIUS_RO(6),
-        RADIUS_BY_MEMBER_RO(5);
-
-        private final int options;
-
-        Form(int options) {
-            this.options = options;
-        }
+        SEARCH,
+        STORE,
+        RADIUS,
+        RADIUS_BY_MEMBER,
+        RADIUS_RO,
+        RADIUS_BY_MEMBER_RO;
 
         private boolean isSearch() {
             return this == SEARCH || this == STORE;
@@ -81,7 +75,7 @@ record GeoSearch(
         private final Form form;
         private final ScoredSet set;
 
-        private Optional<Answer> why = Optional.empty();
+        private final OptionReader words;
         private Optional<Place> center = Optional.empty();
         private boolean fromMember;
         private boolean fromPlace;
@@ -105,33 +99,36 @@ record GeoSearch(
             this.request = request;
             this.form = form;
             this.set = set;
+            words = new OptionReader(request, 2);
         }
 
         Asked read() {
             switch (form) {
-                case SEARCH, STORE -> {}
+                case SEARCH -> {}
+                case STORE -> {
+                    target = Optional.of(request.word(1));
+                    var _ = words.next(); // the source
+                }
                 case RADIUS, RADIUS_RO -> {
-                    from(2);
-                    circle(4);
+                    from();
+                    circle();
                 }
                 case RADIUS_BY_MEMBER, RADIUS_BY_MEMBER_RO -> {
-                    member(2);
+                    member();
                     if (set.size() > 0) {
-                        circle(3);
+                        circle();
                     } else {
+                        var _ = words.next(2);
                         byRadius = true; // as in Redis, which checks no further if the set is empty
                     }
                 }
             }
-            if (form == Form.STORE) {
-                target = Optional.of(request.word(1));
-            }
-            for (var at = form.options; at < request.size() && why.isEmpty(); at++) {
-                at = option(at);
+            while (words.hasNext()) {
+                option();
             }
             check();
-            if (why.isPresent()) {
-                return new Asked.Wrong(why.get());
+            if (words.failure().isPresent()) {
+                return new Asked.Wrong(words.failure().get());
             }
             return new Asked.Right(
                     new GeoSearch(
@@ -148,191 +145,143 @@ record GeoSearch(
         }
 
         /// @return the index of the option's last word
-        private int option(int at) {
-            var left = request.size() - at - 1;
-            switch (request.keyword(at)) {
+        private void option() {
+            switch (words.nextKeyword()) {
                 case "WITHDIST" -> withDistance = true;
                 case "WITHHASH" -> withHash = true;
                 case "WITHCOORD" -> withPlace = true;
                 case "ANY" -> any = true;
                 case "ASC" -> order = Order.ASCENDING;
                 case "DESC" -> order = Order.DESCENDING;
-                case "COUNT" -> {
-                    if (left < 1) {
-                        return wrong(at, Errors.SYNTAX);
-                    }
-                    var number = request.word(at + 1).integer();
-                    if (number.isEmpty()) {
-                        return wrong(at, Errors.NOT_AN_INTEGER);
-                    }
-                    count = number.getAsLong();
-                    return count > 0 ? at + 1 : wrong(at, Answer.error("COUNT must be > 0"));
-                }
-                case "STORE", "STOREDIST" -> {
-                    if (form == Form.STORE && request.keyword(at).equals("STOREDIST")) {
+                case "COUNT" -> take(true, 1, this::count);
+                case "STORE" -> take(form.mayStore(), 1, () -> store(false));
+                case "STOREDIST" -> {
+                    if (form == Form.STORE) {
                         storesDistance = true;
-                        return at;
+                    } else {
+                        take(form.mayStore(), 1, () -> store(true));
                     }
-                    if (!form.mayStore() || left < 1) {
-                        return wrong(at, Errors.SYNTAX);
-                    }
-                    target = Optional.of(request.word(at + 1));
-                    storesDistance = request.keyword(at).equals("STOREDIST");
-                    return at + 1;
                 }
-                case "FROMMEMBER" -> {
-                    if (!form.isSearch() || left < 1 || fromPlace) {
-                        return wrong(at, Errors.SYNTAX);
-                    }
-                    member(at + 1);
-                    return at + 1;
-                }
-                case "FROMLONLAT" -> {
-                    if (!form.isSearch() || left < 2 || fromMember) {
-                        return wrong(at, Errors.SYNTAX);
-                    }
-                    from(at + 1);
-                    return at + 2;
-                }
-                case "BYRADIUS" -> {
-                    if (!form.isSearch() || left < 2 || byBox) {
-                        return wrong(at, Errors.SYNTAX);
-                    }
-                    circle(at + 1);
-                    return at + 2;
-                }
-                case "BYBOX" -> {
-                    if (!form.isSearch() || left < 3 || byRadius) {
-                        return wrong(at, Errors.SYNTAX);
-                    }
-                    rectangle(at + 1);
-                    return at + 3;
-                }
-                case "BYPOLYGON" -> {
-                    return !form.isSearch() || left < 1
-                            ? wrong(at, Errors.SYNTAX)
-                            : polygon(at + 1);
-                }
-                default -> wrong(at, Errors.SYNTAX);
+                case "FROMMEMBER" -> take(form.isSearch() && !fromPlace, 1, this::member);
+                case "FROMLONLAT" -> take(form.isSearch() && !fromMember, 2, this::from);
+                case "BYRADIUS" -> take(form.isSearch() && !byBox, 2, this::circle);
+                case "BYBOX" -> take(form.isSearch() && !byRadius, 3, this::rectangle);
+                case "BYPOLYGON" -> take(form.isSearch(), 1, this::polygon);
+                default -> words.fail(Errors.SYNTAX);
             }
-            return at;
         }
 
-        private int wrong(int at, Answer answer) {
-            if (why.isEmpty()) {
-                why = Optional.of(answer);
+        /// Reads the values of an option, if it is allowed here and has enough of them.
+        private void take(boolean isAllowed, int values, Runnable read) {
+            if (isAllowed && words.left() >= values) {
+                read.run();
+            } else {
+                words.fail(Errors.SYNTAX);
             }
-            return at;
         }
 
-        private void member(int at) {
+        private void count() {
+            count = words.nextInteger();
+            if (count <= 0) {
+                words.fail("COUNT must be > 0");
+            }
+        }
+
+        private void store(boolean distances) {
+            target = Optional.of(words.next());
+            storesDistance = distances;
+        }
+
+        private void member() {
             fromMember = true;
+            var member = words.next();
             if (set.size() > 0) {
-                var score = set.score(request.word(at));
+                var score = set.score(member);
                 if (score.isEmpty()) {
-                    wrong(at, Answer.error("could not decode requested zset member"));
+                    words.fail("could not decode requested zset member");
                 } else {
                     center = Optional.of(GeoScores.of(score.getAsDouble()));
                 }
             }
         }
 
-        private void from(int at) {
+        private void from() {
             fromPlace = true;
-            switch (Geo.place(request, at)) {
-                case Located.At(var place) -> center = Optional.of(place);
-                case Located.Nowhere(var answer) -> wrong(at, answer);
-            }
+            center = Geo.place(words);
         }
 
-        private void circle(int at) {
+        private void circle() {
             byRadius = true;
             isCircle = true;
-            var radius = length(at, "need numeric radius");
+            var radius = length("need numeric radius");
             if (radius < 0) {
-                wrong(at, Answer.error("radius cannot be negative"));
+                words.fail("radius cannot be negative");
             }
-            unit(at + 1);
+            unit();
             width = 2 * radius * unit.metres;
             height = width;
         }
 
-        private void rectangle(int at) {
+        private void rectangle() {
             byBox = true;
-            width = length(at, "need numeric width");
-            height = length(at + 1, "need numeric height");
+            width = length("need numeric width");
+            height = length("need numeric height");
             if (width < 0 || height < 0) {
-                wrong(at, Answer.error("height or width cannot be negative"));
+                words.fail("height or width cannot be negative");
             }
-            unit(at + 2);
+            unit();
             width *= unit.metres;
             height *= unit.metres;
         }
 
         /// @return the index of its last word
-        private int polygon(int at) {
-            var number = request.word(at).integer();
-            if (number.isEmpty()) {
-                return wrong(at, Answer.error("invalid number of vertices"));
+        private void polygon() {
+            var number = words.nextInteger(Answer.error("invalid number of vertices"));
+            if (number < 3 || number > words.left() / 2) {
+                words.fail("GEOSEARCH BYPOLYGON must have at least 3 vertices");
+                return;
             }
-            if (number.getAsLong() < 3 || number.getAsLong() > (request.size() - at - 1) / 2) {
-                return wrong(at, Answer.error("GEOSEARCH BYPOLYGON must have at least 3 vertices"));
-            }
-            var last = at + 2 * (int) number.getAsLong();
             corners.clear();
-            for (var i = at + 1; i < last; i += 2) {
-                switch (Geo.place(request, i)) {
-                    case Located.At(var place) -> corners.add(place);
-                    case Located.Nowhere(var answer) -> wrong(i, answer);
-                }
+            for (var i = 0; i < number; i++) {
+                Geo.place(words).ifPresent(corners::add);
             }
             center = Optional.of(Area.middle(corners));
-            return last;
         }
 
-        private double length(int at, String wrong) {
-            var number = request.word(at).number();
+        private double length(String wrong) {
+            var number = words.next().number();
             if (number.isEmpty()) {
-                wrong(at, Answer.error(wrong));
+                words.fail(wrong);
             }
             return number.orElse(0);
         }
 
-        private void unit(int at) {
-            Unit.of(request.keyword(at))
-                    .ifPresentOrElse(found -> unit = found, () -> wrong(at, Geo.noUnit()));
+        private void unit() {
+            Unit.of(words.nextKeyword())
+                    .ifPresentOrElse(found -> unit = found, () -> words.fail(Geo.NO_UNIT));
         }
 
         private void check() {
             var name = request.word(0).text();
             if (target.isPresent() && (withPlace || withDistance || withHash)) {
-                wrong(
-                        0,
-                        Answer.error(
-                                "%s is not compatible with WITHDIST, WITHHASH and WITHCOORD options"
-                                        .formatted(
-                                                form == Form.STORE
-                                                        ? "GEOSEARCHSTORE"
-                                                        : "STORE option in GEORADIUS")));
+                words.fail(
+                        "%s is not compatible with WITHDIST, WITHHASH and WITHCOORD options"
+                                .formatted(
+                                        form == Form.STORE
+                                                ? "GEOSEARCHSTORE"
+                                                : "STORE option in GEORADIUS"));
             }
             if (!corners.isEmpty() && (fromMember || fromPlace || byRadius || byBox)) {
-                wrong(0, Errors.SYNTAX);
+                words.fail(Errors.SYNTAX);
             }
             if (corners.isEmpty() && !fromMember && !fromPlace) {
-                wrong(
-                        0,
-                        Answer.error(
-                                "exactly one of FROMMEMBER or FROMLONLAT can be specified for "
-                                        + name));
+                words.fail("exactly one of FROMMEMBER or FROMLONLAT can be specified for " + name);
             }
             if (corners.isEmpty() && !byRadius && !byBox) {
-                wrong(
-                        0,
-                        Answer.error(
-                                "exactly one of BYRADIUS and BYBOX can be specified for " + name));
+                words.fail("exactly one of BYRADIUS and BYBOX can be specified for " + name);
             }
             if (any && count == 0) {
-                wrong(0, Answer.error("the ANY argument requires COUNT argument"));
+                words.fail("the ANY argument requires COUNT argument");
             }
         }
     }

@@ -9,6 +9,7 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.CopyLimit;
+import io.minidote.doors.redis.data.OptionReader;
 import io.minidote.doors.redis.data.SetAlgebra.Rule;
 import io.minidote.doors.redis.data.Sets;
 import io.minidote.doors.redis.protocol.Answer;
@@ -253,62 +254,32 @@ final class SortedSetAlgebra {
         /// Parses the options from a word on. Returns an error, or nothing if they are valid.
         Optional<Answer> read(Request request, int from) {
             var combines = form.rule() != Rule.DIFF && form.use() != Use.COUNT;
-            var at = from;
-            while (at < request.size()) {
-                var option = request.keyword(at);
-                var left = request.size() - at - 1;
-                Optional<Answer> wrong;
-                if (option.equals("WEIGHTS") && combines && left >= weights.size()) {
-                    wrong = readWeights(request.from(at + 1));
-                    at += 1 + weights.size();
-                } else if (option.equals("AGGREGATE") && combines && left >= 1) {
-                    wrong = readAggregate(request.keyword(at + 1));
-                    at += 2;
+            var words = new OptionReader(request, from);
+            while (words.hasNext()) {
+                var option = words.nextKeyword();
+                if (option.equals("WEIGHTS") && combines && words.left() >= weights.size()) {
+                    weights.replaceAll(_ -> weight(words));
+                } else if (option.equals("AGGREGATE") && combines && words.hasNext()) {
+                    OptionReader.named(Aggregate.values(), words.nextKeyword())
+                            .ifPresentOrElse(
+                                    known -> aggregate = known, () -> words.fail(Errors.SYNTAX));
                 } else if (option.equals("WITHSCORES") && form.use() == Use.SHOW) {
                     withScores = true;
-                    wrong = Optional.empty();
-                    at++;
-                } else if (option.equals("LIMIT") && form.use() == Use.COUNT && left >= 1) {
-                    wrong = readLimit(request.word(at + 1));
-                    at += 2;
+                } else if (option.equals("LIMIT") && form.use() == Use.COUNT && words.hasNext()) {
+                    limit = words.nextNatural("LIMIT can't be negative");
                 } else {
-                    wrong = Optional.of(Errors.SYNTAX);
-                }
-                if (wrong.isPresent()) {
-                    return wrong;
+                    words.fail(Errors.SYNTAX);
                 }
             }
-            return Optional.empty();
+            return words.failure();
         }
 
-        private Optional<Answer> readWeights(List<Bytes> words) {
-            for (var i = 0; i < weights.size(); i++) {
-                var weight = Doubles.read(words.get(i));
-                if (weight.isEmpty()) {
-                    return Optional.of(Answer.error("weight value is not a float"));
-                }
-                weights.set(i, weight.getAsDouble());
+        private static double weight(OptionReader words) {
+            var weight = Doubles.read(words.next());
+            if (weight.isEmpty()) {
+                words.fail("weight value is not a float");
             }
-            return Optional.empty();
-        }
-
-        private Optional<Answer> readAggregate(String word) {
-            for (var known : Aggregate.values()) {
-                if (known.name().equals(word)) {
-                    aggregate = known;
-                    return Optional.empty();
-                }
-            }
-            return Optional.of(Errors.SYNTAX);
-        }
-
-        private Optional<Answer> readLimit(Bytes word) {
-            var most = word.integer();
-            if (most.isEmpty() || most.getAsLong() < 0) {
-                return Optional.of(Answer.error("LIMIT can't be negative"));
-            }
-            limit = most.getAsLong();
-            return Optional.empty();
+            return weight.orElse(0);
         }
     }
 

@@ -96,7 +96,7 @@ public final class SortedSets {
                             Manner.READS_AT_ONCE,
                             Keys.ONE,
                             "Returns the scores of several members; nil for missing ones.",
-                            SortedSets::scores),
+                            KIND.looking(SortedSets::scores)),
                     SORTED_SET.read(
                             "zrank key member [WITHSCORE]",
                             Manner.READS_AT_ONCE,
@@ -294,15 +294,8 @@ public final class SortedSets {
         return score.isPresent() ? new Answer.Real(score.getAsDouble()) : Answer.NIL;
     }
 
-    private static Answer scores(ReadContext context, Request request) {
-        return KIND.look(
-                context,
-                request,
-                set ->
-                        new Answer.Many(
-                                request.from(2).stream()
-                                        .map(member -> shown(set, member))
-                                        .toList()));
+    private static Answer scores(ScoredSet set, Request request) {
+        return Answer.list(request.from(2), member -> shown(set, member));
     }
 
     /// @param behind whether to count the members after this one; otherwise those before it
@@ -377,11 +370,8 @@ public final class SortedSets {
         var scores = new TreeMap<Bytes, Score>();
         Charges.report(Price.LIST, members.size(), 0);
         members.forEach(each -> scores.put(each.member(), new Score(each.score())));
-        return RedisType.update(
-                writing,
-                KIND.key(request, 1),
-                new Operation.Add(scores),
-                () -> Answer.number(members.size()));
+        return RedisType.update(writing, KIND.key(request, 1), new Operation.Add(scores))
+                .then(Answer.number(members.size()));
     }
 
     static Answer answer(List<Scored> members, boolean withScores) {
