@@ -1,7 +1,5 @@
 package io.minidote.lua;
 
-import static io.minidote.lua.Builtin.library;
-
 import io.minidote.lua.Builtin.Body;
 import java.util.Locale;
 import java.util.function.IntBinaryOperator;
@@ -10,19 +8,20 @@ import java.util.function.IntBinaryOperator;
 final class BitLibrary {
 
     static final LuaTable TABLE =
-            library(
-                    "arshift", shift((number, by) -> number >> by),
-                    "band", fold((a, b) -> a & b),
-                    "bnot", (Body) a -> (double) ~bits(a, 1),
-                    "bor", fold((a, b) -> a | b),
-                    "bswap", (Body) a -> (double) Integer.reverseBytes(bits(a, 1)),
-                    "bxor", fold((a, b) -> a ^ b),
-                    "lshift", shift((number, by) -> number << by),
-                    "rol", shift(Integer::rotateLeft),
-                    "ror", shift(Integer::rotateRight),
-                    "rshift", shift((number, by) -> number >>> by),
-                    "tobit", (Body) a -> (double) bits(a, 1),
-                    "tohex", (Body) BitLibrary::hexadecimal);
+            new LuaLibrary()
+                    .function("arshift", shift((number, by) -> number >> by))
+                    .function("band", fold((a, b) -> a & b))
+                    .function("bnot", a -> (double) ~bits(a, 1))
+                    .function("bor", fold((a, b) -> a | b))
+                    .function("bswap", a -> (double) Integer.reverseBytes(bits(a, 1)))
+                    .function("bxor", fold((a, b) -> a ^ b))
+                    .function("lshift", shift((number, by) -> number << by))
+                    .function("rol", shift(Integer::rotateLeft))
+                    .function("ror", shift(Integer::rotateRight))
+                    .function("rshift", shift((number, by) -> number >>> by))
+                    .function("tobit", a -> (double) bits(a, 1))
+                    .function("tohex", BitLibrary::hexadecimal)
+                    .seal();
 
     /// Adding it to a number leaves that one's lowest bits, rounded, at the end of the mantissa.
     private static final double ROUNDING = 6755399441055744.0;

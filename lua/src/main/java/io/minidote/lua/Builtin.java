@@ -21,16 +21,4 @@ public final class Builtin extends LuaFunction {
         run.step();
         return body.call(new Arguments(run, arguments));
     }
-
-    /// A library as scripts see it: nothing in it can be changed.
-    public static LuaTable library(Object... namesAndValues) {
-        var table = new LuaTable();
-        for (var at = 0; at < namesAndValues.length; at += 2) {
-            var value = namesAndValues[at + 1];
-            table.set(
-                    (String) namesAndValues[at],
-                    value instanceof Body body ? new Builtin(body) : value);
-        }
-        return table.seal();
-    }
 }

@@ -1,21 +1,19 @@
 package io.minidote.lua;
 
-import static io.minidote.lua.Builtin.library;
-
-import io.minidote.lua.Builtin.Body;
 import java.util.Locale;
 
 /// `coroutine`
 final class CoroutineLibrary {
 
     static final LuaTable TABLE =
-            library(
-                    "create", (Body) CoroutineLibrary::create,
-                    "resume", (Body) CoroutineLibrary::resume,
-                    "running", (Body) CoroutineLibrary::running,
-                    "status", (Body) a -> LuaString.of(name(coroutine(a))),
-                    "wrap", (Body) CoroutineLibrary::wrap,
-                    "yield", (Body) CoroutineLibrary::pause);
+            new LuaLibrary()
+                    .function("create", CoroutineLibrary::create)
+                    .function("resume", CoroutineLibrary::resume)
+                    .function("running", CoroutineLibrary::running)
+                    .function("status", a -> LuaString.of(name(coroutine(a))))
+                    .function("wrap", CoroutineLibrary::wrap)
+                    .function("yield", CoroutineLibrary::pause)
+                    .seal();
 
     private CoroutineLibrary() {}
 

@@ -2,7 +2,6 @@ package io.minidote.lua;
 
 import static io.minidote.lua.Nil.NIL;
 
-import io.minidote.lua.Builtin.Body;
 import java.util.Locale;
 import java.util.function.Function;
 
@@ -19,84 +18,80 @@ final class JsonLibrary {
     /// The field of a metatable that makes a table an array.
     static final LuaString IS_ARRAY = LuaString.of("__is_cjson_array");
 
-    static final LuaTable ARRAY_MARK = Builtin.library(IS_ARRAY.toString(), true);
+    static final LuaTable ARRAY_MARK = new LuaLibrary().value(IS_ARRAY.toString(), true).seal();
 
     private static final int MOST = Integer.MAX_VALUE;
 
     private JsonLibrary() {}
 
     private static LuaTable with(Function<LuaRun, JsonOptions> options) {
-        return Builtin.library(
-                "_NAME",
-                LuaString.of("cjson"),
-                "_VERSION",
-                LuaString.of("2.1.0"),
-                "null",
-                Null.NULL,
-                "encode",
-                (Body)
+        return new LuaLibrary()
+                .value("_NAME", LuaString.of("cjson"))
+                .value("_VERSION", LuaString.of("2.1.0"))
+                .value("null", Null.NULL)
+                .function(
+                        "encode",
                         a -> {
                             one(a);
                             return new JsonWriter(a.run, options.apply(a.run)).write(a.get(1));
-                        },
-                "decode",
-                (Body)
+                        })
+                .function(
+                        "decode",
                         a -> {
                             one(a);
                             return new JsonReader(a.run, options.apply(a.run), a.string(1)).read();
-                        },
-                "new",
-                (Body)
+                        })
+                .function(
+                        "new",
                         _ -> {
                             var own = new JsonOptions();
                             return with(_ -> own);
-                        },
-                "encode_sparse_array",
-                (Body) a -> sparse(a, options.apply(a.run)),
-                "encode_max_depth",
-                (Body)
+                        })
+                .function("encode_sparse_array", a -> sparse(a, options.apply(a.run)))
+                .function(
+                        "encode_max_depth",
                         a -> {
                             var set = options.apply(a.run);
                             set.encodeDepth = integer(a, 1, set.encodeDepth, 1, MOST);
                             return (double) set.encodeDepth;
-                        },
-                "decode_max_depth",
-                (Body)
+                        })
+                .function(
+                        "decode_max_depth",
                         a -> {
                             var set = options.apply(a.run);
                             set.decodeDepth = integer(a, 1, set.decodeDepth, 1, MOST);
                             return (double) set.decodeDepth;
-                        },
-                "encode_number_precision",
-                (Body)
+                        })
+                .function(
+                        "encode_number_precision",
                         a -> {
                             var set = options.apply(a.run);
                             set.precision = integer(a, 1, set.precision, 1, 14);
                             return (double) set.precision;
-                        },
-                "encode_keep_buffer",
-                (Body)
+                        })
+                .function(
+                        "encode_keep_buffer",
                         a -> {
                             var set = options.apply(a.run);
                             set.keepBuffer = truth(a, 1, set.keepBuffer);
                             return LuaValues.truth(set.keepBuffer);
-                        },
-                "decode_array_with_array_mt",
-                (Body)
+                        })
+                .function(
+                        "decode_array_with_array_mt",
                         a -> {
                             var set = options.apply(a.run);
                             set.marksArrays = truth(a, 1, set.marksArrays);
                             return LuaValues.truth(set.marksArrays);
-                        },
-                "encode_invalid_numbers",
-                (Body) a -> encodeInvalid(a, options.apply(a.run)),
-                "decode_invalid_numbers",
-                (Body)
+                        })
+                .function("encode_invalid_numbers", a -> encodeInvalid(a, options.apply(a.run)))
+                .function(
+                        "decode_invalid_numbers",
                         a -> {
                             var set = options.apply(a.run);
                             set.decodeInvalid = truth(a, 1, set.decodeInvalid);
                             return LuaValues.truth(set.decodeInvalid);
-                        });
+                        })
+                .seal();
     }
 
     private static void one(Arguments arguments) {

@@ -1,7 +1,5 @@
 package io.minidote.lua;
 
-import static io.minidote.lua.Builtin.library;
-
 import io.minidote.lua.Builtin.Body;
 import java.util.function.DoubleUnaryOperator;
 
@@ -9,38 +7,39 @@ import java.util.function.DoubleUnaryOperator;
 final class MathLibrary {
 
     static final LuaTable TABLE =
-            library(
-                    "pi", Math.PI,
-                    "huge", Double.POSITIVE_INFINITY,
-                    "abs", of(Math::abs),
-                    "acos", of(Math::acos),
-                    "asin", of(Math::asin),
-                    "atan", of(Math::atan),
-                    "atan2", (Body) a -> Math.atan2(a.number(1), a.number(2)),
-                    "ceil", of(Math::ceil),
-                    "cos", of(Math::cos),
-                    "cosh", of(Math::cosh),
-                    "deg", of(radians -> radians / (Math.PI / 180.0)),
-                    "exp", of(Math::exp),
-                    "floor", of(Math::floor),
-                    "fmod", (Body) MathLibrary::remainder,
-                    "mod", (Body) MathLibrary::remainder,
-                    "frexp", (Body) MathLibrary::split,
-                    "ldexp", (Body) a -> scale(a.number(1), a.small(2)),
-                    "log", of(Math::log),
-                    "log10", of(Math::log10),
-                    "max", (Body) MathLibrary::max,
-                    "min", (Body) MathLibrary::min,
-                    "modf", (Body) MathLibrary::parts,
-                    "pow", (Body) a -> Math.pow(a.number(1), a.number(2)),
-                    "rad", of(degrees -> degrees * (Math.PI / 180.0)),
-                    "random", (Body) MathLibrary::random,
-                    "randomseed", (Body) MathLibrary::seed,
-                    "sin", of(Math::sin),
-                    "sinh", of(Math::sinh),
-                    "sqrt", of(Math::sqrt),
-                    "tan", of(Math::tan),
-                    "tanh", of(Math::tanh));
+            new LuaLibrary()
+                    .value("pi", Math.PI)
+                    .value("huge", Double.POSITIVE_INFINITY)
+                    .function("abs", of(Math::abs))
+                    .function("acos", of(Math::acos))
+                    .function("asin", of(Math::asin))
+                    .function("atan", of(Math::atan))
+                    .function("atan2", a -> Math.atan2(a.number(1), a.number(2)))
+                    .function("ceil", of(Math::ceil))
+                    .function("cos", of(Math::cos))
+                    .function("cosh", of(Math::cosh))
+                    .function("deg", of(radians -> radians / (Math.PI / 180.0)))
+                    .function("exp", of(Math::exp))
+                    .function("floor", of(Math::floor))
+                    .function("fmod", MathLibrary::remainder)
+                    .function("mod", MathLibrary::remainder)
+                    .function("frexp", MathLibrary::split)
+                    .function("ldexp", a -> scale(a.number(1), a.small(2)))
+                    .function("log", of(Math::log))
+                    .function("log10", of(Math::log10))
+                    .function("max", MathLibrary::max)
+                    .function("min", MathLibrary::min)
+                    .function("modf", MathLibrary::parts)
+                    .function("pow", a -> Math.pow(a.number(1), a.number(2)))
+                    .function("rad", of(degrees -> degrees * (Math.PI / 180.0)))
+                    .function("random", MathLibrary::random)
+                    .function("randomseed", MathLibrary::seed)
+                    .function("sin", of(Math::sin))
+                    .function("sinh", of(Math::sinh))
+                    .function("sqrt", of(Math::sqrt))
+                    .function("tan", of(Math::tan))
+                    .function("tanh", of(Math::tanh))
+                    .seal();
 
     private MathLibrary() {}
 

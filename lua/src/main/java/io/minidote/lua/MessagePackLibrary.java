@@ -1,8 +1,5 @@
 package io.minidote.lua;
 
-import static io.minidote.lua.Builtin.library;
-
-import io.minidote.lua.Builtin.Body;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,14 +8,15 @@ import java.util.List;
 final class MessagePackLibrary {
 
     static final LuaTable TABLE =
-            library(
-                    "_NAME", LuaString.of("cmsgpack"),
-                    "_VERSION", LuaString.of("lua-cmsgpack 0.4.0"),
-                    "_DESCRIPTION", LuaString.of("MessagePack C implementation for Lua"),
-                    "pack", (Body) MessagePackLibrary::pack,
-                    "unpack", (Body) a -> unpack(a, Integer.MAX_VALUE, 0, true),
-                    "unpack_one", (Body) a -> unpack(a, 1, a.small(2, 0), false),
-                    "unpack_limit", (Body) a -> unpack(a, a.small(2), a.small(3, 0), false));
+            new LuaLibrary()
+                    .value("_NAME", LuaString.of("cmsgpack"))
+                    .value("_VERSION", LuaString.of("lua-cmsgpack 0.4.0"))
+                    .value("_DESCRIPTION", LuaString.of("MessagePack C implementation for Lua"))
+                    .function("pack", MessagePackLibrary::pack)
+                    .function("unpack", a -> unpack(a, Integer.MAX_VALUE, 0, true))
+                    .function("unpack_one", a -> unpack(a, 1, a.small(2, 0), false))
+                    .function("unpack_limit", a -> unpack(a, a.small(2), a.small(3, 0), false))
+                    .seal();
 
     /// Tables within more tables are written as nil.
     private static final int DEEPEST = 16;

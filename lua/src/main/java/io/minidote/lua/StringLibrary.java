@@ -1,9 +1,6 @@
 package io.minidote.lua;
 
-import static io.minidote.lua.Builtin.library;
 import static io.minidote.lua.Nil.NIL;
-
-import io.minidote.lua.Builtin.Body;
 
 /// `string`, also reached by the methods of a string.
 final class StringLibrary {
@@ -11,24 +8,25 @@ final class StringLibrary {
     private static final Builtin EACH_MATCH = new Builtin(StringLibrary::eachMatch);
 
     static final LuaTable TABLE =
-            library(
-                    "byte", (Body) StringLibrary::bytes,
-                    "char", (Body) StringLibrary::ofBytes,
-                    "dump", (Body) StringLibrary::dump,
-                    "find", (Body) arguments -> find(arguments, true),
-                    "format", (Body) Formats::format,
-                    "gfind", EACH_MATCH,
-                    "gmatch", EACH_MATCH,
-                    "gsub", (Body) StringLibrary::replace,
-                    "len", (Body) a -> (double) a.string(1).length(),
-                    "lower", (Body) a -> inCase(a, 'A', 'Z', 32),
-                    "match", (Body) arguments -> find(arguments, false),
-                    "rep", (Body) StringLibrary::repeat,
-                    "reverse", (Body) StringLibrary::reverse,
-                    "sub", (Body) StringLibrary::part,
-                    "upper", (Body) a -> inCase(a, 'a', 'z', -32));
+            new LuaLibrary()
+                    .function("byte", StringLibrary::bytes)
+                    .function("char", StringLibrary::ofBytes)
+                    .function("dump", StringLibrary::dump)
+                    .function("find", arguments -> find(arguments, true))
+                    .function("format", Formats::format)
+                    .value("gfind", EACH_MATCH)
+                    .value("gmatch", EACH_MATCH)
+                    .function("gsub", StringLibrary::replace)
+                    .function("len", a -> (double) a.string(1).length())
+                    .function("lower", a -> inCase(a, 'A', 'Z', 32))
+                    .function("match", arguments -> find(arguments, false))
+                    .function("rep", StringLibrary::repeat)
+                    .function("reverse", StringLibrary::reverse)
+                    .function("sub", StringLibrary::part)
+                    .function("upper", a -> inCase(a, 'a', 'z', -32))
+                    .seal();
 
-    static final LuaTable METATABLE = library("__index", TABLE);
+    static final LuaTable METATABLE = new LuaLibrary().value("__index", TABLE).seal();
 
     private static final String SPECIAL = "^$*+?.([%-";
 

@@ -1,18 +1,16 @@
 package io.minidote.lua;
 
-import static io.minidote.lua.Builtin.library;
-
-import io.minidote.lua.Builtin.Body;
 import java.util.ArrayList;
 
 /// `struct`: values as bytes in a layout that a format describes.
 final class StructLibrary {
 
     static final LuaTable TABLE =
-            library(
-                    "pack", (Body) StructLibrary::pack,
-                    "unpack", (Body) StructLibrary::unpack,
-                    "size", (Body) StructLibrary::size);
+            new LuaLibrary()
+                    .function("pack", StructLibrary::pack)
+                    .function("unpack", StructLibrary::unpack)
+                    .function("size", StructLibrary::size)
+                    .seal();
 
     private static final int LARGEST_INTEGER = 32;
     private static final int LARGEST_ALIGNMENT = 8;

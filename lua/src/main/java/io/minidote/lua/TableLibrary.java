@@ -1,24 +1,22 @@
 package io.minidote.lua;
 
-import static io.minidote.lua.Builtin.library;
 import static io.minidote.lua.Nil.NIL;
-
-import io.minidote.lua.Builtin.Body;
 
 /// `table`
 final class TableLibrary {
 
     static final LuaTable TABLE =
-            library(
-                    "concat", (Body) TableLibrary::concat,
-                    "foreach", (Body) TableLibrary::each,
-                    "foreachi", (Body) TableLibrary::eachItem,
-                    "getn", (Body) a -> (double) a.table(1).length(),
-                    "insert", (Body) TableLibrary::insert,
-                    "maxn", (Body) TableLibrary::largestIndex,
-                    "remove", (Body) TableLibrary::remove,
-                    "setn", (Body) TableLibrary::setLength,
-                    "sort", (Body) TableLibrary::sort);
+            new LuaLibrary()
+                    .function("concat", TableLibrary::concat)
+                    .function("foreach", TableLibrary::each)
+                    .function("foreachi", TableLibrary::eachItem)
+                    .function("getn", a -> (double) a.table(1).length())
+                    .function("insert", TableLibrary::insert)
+                    .function("maxn", TableLibrary::largestIndex)
+                    .function("remove", TableLibrary::remove)
+                    .function("setn", TableLibrary::setLength)
+                    .function("sort", TableLibrary::sort)
+                    .seal();
 
     private TableLibrary() {}
 

@@ -4,13 +4,12 @@ import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.lua.Arguments;
-import io.minidote.lua.Builtin;
-import io.minidote.lua.Builtin.Body;
 import io.minidote.lua.Globals;
+import io.minidote.lua.LuaError;
+import io.minidote.lua.LuaLibrary;
 import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
 import io.minidote.lua.Nil;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,13 +39,14 @@ final class ScriptApi {
     private static final LuaString ARGV = LuaString.of("ARGV");
     private static final LuaString SELF = LuaString.of("_G");
 
-    private static final LuaTable REDIS = library();
+    private static final LuaTable REDIS = library().seal();
 
     /// What the functions of a library have; they register themselves by it.
     private static final LuaTable FUNCTION_REDIS =
-            library("register_function", (Body) FunctionRegistry::register);
+            library().function("register_function", FunctionRegistry::register).seal();
 
-    private static final LuaTable GUARD = Builtin.library("__index", (Body) ScriptApi::missing);
+    private static final LuaTable GUARD =
+            new LuaLibrary().function("__index", ScriptApi::missing).seal();
 
     /// As they are before a run adds its own.
     private static final LuaTable SHARED = shared(REDIS);
@@ -55,69 +55,44 @@ final class ScriptApi {
 
     private ScriptApi() {}
 
-    private static LuaTable library(Object... more) {
-        var names =
-                Stream.<Object>of(
-                        "call",
-                        (Body) ScriptApi::call,
-                        "pcall",
-                        (Body) arguments -> ScriptHost.work(arguments).call(arguments),
-                        "error_reply",
-                        (Body) ScriptApi::errorReply,
-                        "status_reply",
-                        (Body) ScriptApi::statusReply,
-                        "sha1hex",
-                        (Body) ScriptApi::sha1,
-                        "log",
-                        (Body) ScriptApi::log,
-                        "setresp",
-                        (Body) ScriptApi::chooseProtocol,
-                        "replicate_commands",
-                        (Body) _ -> true,
-                        "set_repl",
-                        (Body) ScriptApi::chooseReplication,
-                        "breakpoint",
-                        (Body) _ -> false,
-                        "debug",
-                        (Body) _ -> Arguments.results(),
-                        "acl_check_cmd",
-                        (Body) arguments -> ScriptHost.work(arguments).mayCall(arguments),
-                        "LOG_DEBUG",
-                        DEBUG,
-                        "LOG_VERBOSE",
-                        VERBOSE,
-                        "LOG_NOTICE",
-                        NOTICE,
-                        "LOG_WARNING",
-                        WARNING,
-                        "REPL_NONE",
-                        0.0,
-                        "REPL_AOF",
-                        1.0,
-                        "REPL_SLAVE",
-                        2.0,
-                        "REPL_REPLICA",
-                        2.0,
-                        "REPL_ALL",
-                        3.0,
-                        "REDIS_VERSION",
-                        LuaString.of(CommandTable.REDIS_VERSION),
-                        "REDIS_VERSION_NUM",
-                        versionNumber(CommandTable.REDIS_VERSION),
-                        "SERVER_NAME",
-                        LuaString.of("minidote"),
-                        "VALKEY_VERSION",
-                        LuaString.of(VALKEY_VERSION),
-                        "VALKEY_VERSION_NUM",
-                        versionNumber(VALKEY_VERSION));
-        return Builtin.library(Stream.concat(names, Stream.of(more)).toArray());
+    private static LuaLibrary library() {
+        return new LuaLibrary()
+                .function("call", ScriptApi::call)
+                .function("pcall", arguments -> ScriptHost.work(arguments).call(arguments))
+                .function("error_reply", ScriptApi::errorReply)
+                .function("status_reply", ScriptApi::statusReply)
+                .function("sha1hex", ScriptApi::sha1)
+                .function("log", ScriptApi::log)
+                .function("setresp", ScriptApi::chooseProtocol)
+                .function("replicate_commands", _ -> true)
+                .function("set_repl", ScriptApi::chooseReplication)
+                .function("breakpoint", _ -> false)
+                .function("debug", _ -> Arguments.results())
+                .function(
+                        "acl_check_cmd", arguments -> ScriptHost.work(arguments).mayCall(arguments))
+                .value("LOG_DEBUG", DEBUG)
+                .value("LOG_VERBOSE", VERBOSE)
+                .value("LOG_NOTICE", NOTICE)
+                .value("LOG_WARNING", WARNING)
+                .value("REPL_NONE", 0.0)
+                .value("REPL_AOF", 1.0)
+                .value("REPL_SLAVE", 2.0)
+                .value("REPL_REPLICA", 2.0)
+                .value("REPL_ALL", 3.0)
+                .value("REDIS_VERSION", LuaString.of(CommandTable.REDIS_VERSION))
+                .value("REDIS_VERSION_NUM", versionNumber(CommandTable.REDIS_VERSION))
+                .value("SERVER_NAME", LuaString.of("minidote"))
+                .value("VALKEY_VERSION", LuaString.of(VALKEY_VERSION))
+                .value("VALKEY_VERSION_NUM", versionNumber(VALKEY_VERSION));
     }
 
     private static LuaTable shared(LuaTable redis) {
         var globals = Globals.create();
         globals.set("redis", redis);
         globals.set("server", redis);
-        globals.set("os", Builtin.library("clock", (Body) _ -> (System.nanoTime() - LOADED) / 1e9));
+        globals.set(
+                "os",
+                new LuaLibrary().function("clock", _ -> (System.nanoTime() - LOADED) / 1e9).seal());
         globals.metatable(GUARD);
         globals.set(KEYS, Nil.NIL);
         globals.set(ARGV, Nil.NIL);
@@ -176,9 +151,13 @@ final class ScriptApi {
         return result;
     }
 
+    private static LuaError refusal(Arguments arguments, String error) {
+        return arguments.raise(ScriptReplies.error(error));
+    }
+
     private static LuaString text(Arguments arguments) {
         if (arguments.count() != 1 || !(arguments.get(1) instanceof LuaString text)) {
-            throw arguments.raise(ScriptReplies.error("ERR wrong number or type of arguments"));
+            throw refusal(arguments, "ERR wrong number or type of arguments");
         }
         return text;
     }
@@ -200,22 +179,20 @@ final class ScriptApi {
 
     private static Object sha1(Arguments arguments) {
         if (arguments.count() != 1) {
-            throw arguments.raise(ScriptReplies.error("ERR wrong number of arguments"));
+            throw refusal(arguments, "ERR wrong number of arguments");
         }
         return ScriptReplies.string(ScriptCache.hash(ScriptReplies.bytes(arguments.string(1))));
     }
 
     private static Object log(Arguments arguments) {
         if (arguments.count() < 2) {
-            throw arguments.raise(
-                    ScriptReplies.error("ERR redis.log() requires two arguments or more."));
+            throw refusal(arguments, "ERR redis.log() requires two arguments or more.");
         }
         if (!(arguments.get(1) instanceof Double level)) {
-            throw arguments.raise(
-                    ScriptReplies.error("ERR First argument must be a number (log level)."));
+            throw refusal(arguments, "ERR First argument must be a number (log level).");
         }
         if (level < DEBUG || level > WARNING) {
-            throw arguments.raise(ScriptReplies.error("ERR Invalid debug level."));
+            throw refusal(arguments, "ERR Invalid debug level.");
         }
         var message = new StringBuilder();
         for (var place = 2; place <= arguments.count() && message.length() < LONGEST_LOG; place++) {
@@ -235,12 +212,11 @@ final class ScriptApi {
 
     private static Object chooseProtocol(Arguments arguments) {
         if (arguments.count() != 1) {
-            throw arguments.raise(
-                    ScriptReplies.error("ERR redis.setresp() requires one argument."));
+            throw refusal(arguments, "ERR redis.setresp() requires one argument.");
         }
         var version = arguments.number(1);
         if (version != RespWriter.RESP2 && version != RespWriter.RESP3) {
-            throw arguments.raise(ScriptReplies.error("ERR RESP version must be 2 or 3."));
+            throw refusal(arguments, "ERR RESP version must be 2 or 3.");
         }
         ScriptHost.work(arguments).protocol((int) version);
         return Arguments.results();
@@ -249,15 +225,14 @@ final class ScriptApi {
     /// All changes of a script are replicated, whatever mode it chooses.
     private static Object chooseReplication(Arguments arguments) {
         if (arguments.count() != 1) {
-            throw arguments.raise(
-                    ScriptReplies.error("ERR redis.set_repl() requires one argument."));
+            throw refusal(arguments, "ERR redis.set_repl() requires one argument.");
         }
         var flags = arguments.number(1);
         if (flags < 0 || flags > 3) {
-            throw arguments.raise(
-                    ScriptReplies.error(
-                            "ERR Invalid replication flags. Please use REPL_AOF, REPL_REPLICA,"
-                                    + " REPL_ALL or REPL_NONE."));
+            throw refusal(
+                    arguments,
+                    "ERR Invalid replication flags. Please use REPL_AOF, REPL_REPLICA,"
+                            + " REPL_ALL or REPL_NONE.");
         }
         return Arguments.results();
     }
