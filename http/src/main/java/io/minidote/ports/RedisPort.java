@@ -50,7 +50,7 @@ public record RedisPort(
     RedisDoor openForHttp() throws IOException {
         return tuned(
                 RedisDoor.withoutPort(
-                        options().withThreads(1),
+                        options().with(it -> it.threads = 1),
                         node,
                         administration,
                         administration,
@@ -82,35 +82,38 @@ public record RedisPort(
     }
 
     private RedisDoorOptions options() {
-        return RedisDoorOptions.at(configuration.get(Setting.REDIS_PORT))
-                .withHost(configuration.get(Setting.REDIS_HOST))
-                .withDatabases(configuration.get(Setting.DATABASES))
-                .withTimeouts(
-                        configuration.get(Setting.SESSION_TIMEOUT),
-                        // The HTTP door gets the other half of the time for clients.
-                        Durations.fraction(configuration.get(Setting.SHUTDOWN_TIMEOUT), 2))
-                .withLimits(
-                        new Limits(
-                                configuration.get(Setting.LIMIT_CLIENTS),
-                                configuration.get(Setting.LIMIT_ARGUMENTS),
-                                Math.toIntExact(configuration.get(Setting.LIMIT_BULK)),
-                                Math.toIntExact(configuration.get(Setting.LIMIT_INLINE)),
-                                configuration.get(Setting.LIMIT_QUERY),
-                                configuration.get(Setting.LIMIT_PIPELINE),
-                                configuration.get(Setting.LIMIT_CLIENT_OUTPUT),
-                                configuration.get(Setting.LIMIT_OUTPUT),
-                                configuration.get(Setting.LIMIT_INPUT)))
-                .withDeleteWins(configuration.get(Setting.REDIS_DELETE_WINS))
-                .withMemory(configuration.memory().max())
-                .withCluster(
-                        configuration.get(Setting.CLUSTER_ENABLED)
-                                || configuration.shards().isPresent())
-                .withScripts(
-                        new ScriptOptions(
-                                configuration.get(Setting.SCRIPT_TIMEOUT),
-                                configuration.get(Setting.LIMIT_SCRIPT_MEMORY)))
-                .withPassword(security.password())
-                .withTls(security.tls())
-                .withBuild(Build.current().version(), Build.current().commit());
+        return RedisDoorOptions.at(configuration.get(Setting.REDIS_PORT)).with(this::configure);
+    }
+
+    private void configure(RedisDoorOptions.Copy options) {
+        options.host = configuration.get(Setting.REDIS_HOST);
+        options.databases = configuration.get(Setting.DATABASES);
+        options.sessionTimeout = configuration.get(Setting.SESSION_TIMEOUT);
+        // The HTTP door gets the other half of the time for clients.
+        options.shutdownTimeout =
+                Durations.fraction(configuration.get(Setting.SHUTDOWN_TIMEOUT), 2);
+        options.limits =
+                new Limits(
+                        configuration.get(Setting.LIMIT_CLIENTS),
+                        configuration.get(Setting.LIMIT_ARGUMENTS),
+                        Math.toIntExact(configuration.get(Setting.LIMIT_BULK)),
+                        Math.toIntExact(configuration.get(Setting.LIMIT_INLINE)),
+                        configuration.get(Setting.LIMIT_QUERY),
+                        configuration.get(Setting.LIMIT_PIPELINE),
+                        configuration.get(Setting.LIMIT_CLIENT_OUTPUT),
+                        configuration.get(Setting.LIMIT_OUTPUT),
+                        configuration.get(Setting.LIMIT_INPUT));
+        options.deleteWins = configuration.get(Setting.REDIS_DELETE_WINS);
+        options.memory = configuration.memory().max();
+        options.cluster =
+                configuration.get(Setting.CLUSTER_ENABLED) || configuration.shards().isPresent();
+        options.scripts =
+                new ScriptOptions(
+                        configuration.get(Setting.SCRIPT_TIMEOUT),
+                        configuration.get(Setting.LIMIT_SCRIPT_MEMORY));
+        options.password = security.password();
+        options.tls = security.tls();
+        options.version = Build.current().version();
+        options.commit = Build.current().commit();
     }
 }

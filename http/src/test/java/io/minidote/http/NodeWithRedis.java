@@ -40,7 +40,7 @@ final class NodeWithRedis implements HttpBackend, AutoCloseable {
     NodeWithRedis(Optional<String> password) throws IOException {
         door =
                 RedisDoor.open(
-                        RedisDoorOptions.at(0).withPassword(password.map(Bytes::of)),
+                        RedisDoorOptions.at(0).with(it -> it.password = password.map(Bytes::of)),
                         inner(),
                         Admin.none(),
                         NodeInfo.none(),

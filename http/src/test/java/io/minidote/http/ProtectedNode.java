@@ -22,7 +22,8 @@ record ProtectedNode(Node inner, RedisDoor door) implements HttpBackend {
     static final String PASSWORD = "sé:cret";
 
     static ProtectedNode of(Node node) throws IOException {
-        var options = RedisDoorOptions.at(0).withPassword(Optional.of(Bytes.of(PASSWORD)));
+        var options =
+                RedisDoorOptions.at(0).with(it -> it.password = Optional.of(Bytes.of(PASSWORD)));
         return new ProtectedNode(
                 node, RedisDoor.open(options, node, Admin.none(), NodeInfo.none()));
     }

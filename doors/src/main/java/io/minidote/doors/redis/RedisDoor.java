@@ -149,7 +149,7 @@ public final class RedisDoor implements AutoCloseable {
 
     /// Opens a door that only [#connect] reaches.
     public static RedisDoor withoutPort(ReplicaAccess replica) throws IOException {
-        var options = RedisDoorOptions.at(0).withThreads(1);
+        var options = RedisDoorOptions.at(0).with(it -> it.threads = 1);
         return open(options, replica, Admin.none(), NodeInfo.none(), Commands.TABLE, false);
     }
 

@@ -21,8 +21,9 @@ class ClientLimitsTest extends OneDoor {
     void unansweredRequestsAreLimitedAndThePeerIsHeldBack() throws Exception {
         var node = Replicas.running("a").node("a");
         var options =
-                OPTIONS.withLimits(
-                        new Limits(10, 16, 1024, 1024, 2048, 10, 4096, 1 << 20, 1 << 20));
+                OPTIONS.with(it ->
+                        it.limits =
+                                new Limits(10, 16, 1024, 1024, 2048, 10, 4096, 1 << 20, 1 << 20));
         try (var door = open(options, node);
                 var me = client(door);
                 var other = client(door)) {
@@ -44,7 +45,10 @@ class ClientLimitsTest extends OneDoor {
     @Test
     void aClientThatDoesNotTakeItsAnswersIsReadUpToItsLimit() throws Exception {
         var node = Replicas.running("a").node("a");
-        try (var door = open(OPTIONS.withLimits(LongPipelinesTest.output(8 << 20)), node);
+        try (var door =
+                        open(
+                                OPTIONS.with(it -> it.limits = LongPipelinesTest.output(8 << 20)),
+                                node);
                 var me = client(door);
                 var other = client(door)) {
             var value = "x".repeat(1 << 20);
@@ -66,7 +70,7 @@ class ClientLimitsTest extends OneDoor {
     void clientsThatDoNotTakeTheirAnswersAreBoundedTogether() throws Exception {
         var node = Replicas.running("a").node("a");
         var most = 8L << 20;
-        var options = OPTIONS.withLimits(LongPipelinesTest.output(2 << 20, most));
+        var options = OPTIONS.with(it -> it.limits = LongPipelinesTest.output(2 << 20, most));
         try (var door = open(options, node);
                 var other = client(door)) {
             assertThat(other.ask("SET", "k", "x".repeat(1 << 20))).isEqualTo("+OK");
@@ -95,7 +99,10 @@ class ClientLimitsTest extends OneDoor {
     void whatClientsBeginAndDoNotEndIsBoundedTogether() throws Exception {
         var limits = new Limits(100, 100, 1 << 20, 1024, 2 << 20, 100, 1 << 20, 1 << 20, 4 << 20);
         var much = "x".repeat(900_000);
-        try (var door = open(OPTIONS.withLimits(limits), Replicas.running("a").node("a"));
+        try (var door =
+                        open(
+                                OPTIONS.with(it -> it.limits = limits),
+                                Replicas.running("a").node("a"));
                 var other = client(door)) {
             var begun = new ArrayList<RespClient>();
             for (var i = 0; i < 12; i++) {
@@ -137,7 +144,10 @@ class ClientLimitsTest extends OneDoor {
     @Test
     void whatIsKeptForClientsIsBoundedTogether() throws Exception {
         var limits = new Limits(100, 100, 1 << 20, 1024, 2 << 20, 100, 8 << 20, 64 << 20, 4 << 20);
-        try (var door = open(OPTIONS.withLimits(limits), Replicas.running("a").node("a"));
+        try (var door =
+                        open(
+                                OPTIONS.with(it -> it.limits = limits),
+                                Replicas.running("a").node("a"));
                 var other = client(door)) {
             var kept = new ArrayList<RespClient>();
             for (var i = 0; i < 15; i++) {
@@ -197,8 +207,11 @@ class ClientLimitsTest extends OneDoor {
     void anAnswerOverItsLimitClosesTheConnection() throws Exception {
         var node = Replicas.running("a").node("a");
         var options =
-                OPTIONS.withLimits(
-                        new Limits(10, 1024, 1024, 1024, 2048, 1000, 100_000, 1 << 20, 1 << 20));
+                OPTIONS.with(it ->
+                        it.limits =
+                                new Limits(
+                                        10, 1024, 1024, 1024, 2048, 1000, 100_000, 1 << 20,
+                                        1 << 20));
         try (var door = open(options, node);
                 var me = client(door);
                 var other = client(door)) {
@@ -223,7 +236,9 @@ class ClientLimitsTest extends OneDoor {
     void aTransactionInTheMakingIsLimited() throws Exception {
         var node = Replicas.running("a").node("a");
         var options =
-                OPTIONS.withLimits(new Limits(10, 16, 1024, 1024, 2048, 3, 4096, 1 << 20, 1 << 20));
+                OPTIONS.with(it ->
+                        it.limits =
+                                new Limits(10, 16, 1024, 1024, 2048, 3, 4096, 1 << 20, 1 << 20));
         try (var door = open(options, node);
                 var me = client(door)) {
             assertThat(me.ask("MULTI")).isEqualTo("+OK");
@@ -239,7 +254,9 @@ class ClientLimitsTest extends OneDoor {
     void oneClientTooManyIsTold() throws Exception {
         var node = Replicas.running("a").node("a");
         var options =
-                OPTIONS.withLimits(new Limits(2, 16, 1024, 1024, 2048, 10, 4096, 1 << 20, 1 << 20));
+                OPTIONS.with(it ->
+                        it.limits =
+                                new Limits(2, 16, 1024, 1024, 2048, 10, 4096, 1 << 20, 1 << 20));
         try (var door = open(options, node);
                 var one = client(door);
                 var two = client(door)) {

@@ -10,7 +10,7 @@ class DatabasesTest {
 
     @Test
     void thereAreAsManyDatabasesAsTheSettingSays() throws Exception {
-        var options = OneDoor.OPTIONS.withDatabases(100);
+        var options = OneDoor.OPTIONS.with(it -> it.databases = 100);
         try (var door =
                         RedisDoor.open(
                                 options,

@@ -51,7 +51,7 @@ class DeletingTest {
 
     private RedisDoor open(String name, String deleteWins) throws IOException {
         return RedisDoor.open(
-                RedisDoorOptions.at(0).withDeleteWins(KeyPrefix.parseList(deleteWins)),
+                RedisDoorOptions.at(0).with(it -> it.deleteWins = KeyPrefix.parseList(deleteWins)),
                 replicas.node(name),
                 Admin.none(),
                 NodeInfo.none());

@@ -43,7 +43,7 @@ class EvictionTest {
     private RedisDoor open(String name) throws IOException {
         replicas.node(name).eviction().lowerLimit(MEMORY);
         return RedisDoor.open(
-                RedisDoorOptions.at(0).withMemory(MEMORY),
+                RedisDoorOptions.at(0).with(it -> it.memory = MEMORY),
                 replicas.node(name),
                 Admin.none(),
                 NodeInfo.none());

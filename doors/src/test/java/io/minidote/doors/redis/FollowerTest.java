@@ -395,7 +395,7 @@ return all
     @Test
     void aStalledFollowerCostsMemoryByKeyAndIsClosedAtTheLimit() throws IOException {
         var limits = new Limits(10, 1024, 1024, 1024, 1024, 100, 20_000, 20_000, 20_000);
-        var small = closedLater(open(OPTIONS.withLimits(limits), replicas.node("a")));
+        var small = closedLater(open(OPTIONS.with(it -> it.limits = limits), replicas.node("a")));
         var observer = closedLater(client(small));
         var stalled = closedLater(client(small));
         stalled.ask("REPLCONF", "capa", "eof");

@@ -139,7 +139,9 @@ class LongPipelinesTest {
     @Test
     void aClientThatOnlySendsIsToldTheLimitBehindItsAnswers() throws Exception {
         var options =
-                OneDoor.OPTIONS.withLimits(output(4 * MIB)).withTakeTimeout(Duration.ofMillis(50));
+                OneDoor.OPTIONS
+                        .with(it -> it.limits = output(4 * MIB))
+                        .with(it -> it.takeTimeout = Duration.ofMillis(50));
         var value = "x".repeat(MIB);
         try (var door = open(options);
                 var me = new RespClient(door.address())) {

@@ -105,7 +105,7 @@ class NewerCommandsTest extends OneDoor {
     @Test
     void theIdOfTheShardNeedsClusterMode() throws IOException {
         assertThat(client.ask("CLUSTER", "MYSHARDID")).endsWith("cluster support disabled");
-        try (var cluster = open(OPTIONS.withCluster(true), replicas.node("a"));
+        try (var cluster = open(OPTIONS.with(it -> it.cluster = true), replicas.node("a"));
                 var other = client(cluster)) {
             assertThat(other.ask("CLUSTER", "MYSHARDID")).matches(".[0-9a-f]{40}.");
         }

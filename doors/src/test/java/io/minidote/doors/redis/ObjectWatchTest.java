@@ -105,7 +105,7 @@ class ObjectWatchTest {
     void aWatchingClientThatDoesNotReadIsDisconnected() throws Exception {
         var few = new Limits(10, 100, 1 << 20, 1 << 20, 2 << 20, 100, 1 << 20, 16 << 20, 4 << 20);
         var node = Replicas.running("a").node("a");
-        try (var door = open(RedisDoorOptions.at(0).withLimits(few), node);
+        try (var door = open(RedisDoorOptions.at(0).with(it -> it.limits = few), node);
                 var me = new RespClient(door.address());
                 var watcher = new RespClient(door.address())) {
             watcher.ask("MINIDOTE.WATCH", "BUCKET", "0");

@@ -20,7 +20,7 @@ abstract class OneDoor {
     /// One event loop: once a later request of another connection is answered, all that was sent
     /// before it has been read.
     static final RedisDoorOptions OPTIONS =
-            RedisDoorOptions.at(0).withThreads(1).withChance(() -> 0);
+            RedisDoorOptions.at(0).with(it -> it.threads = 1).with(it -> it.chance = () -> 0);
 
     static RedisDoor open(DoorNode node) throws IOException {
         return open(OPTIONS, node);

@@ -171,7 +171,7 @@ class PubSubTest {
         var few = new Limits(10, 100, 1 << 20, 1 << 20, 2 << 20, 100, 4 << 20, 16 << 20, 16 << 20);
         try (var door =
                         open(
-                                RedisDoorOptions.at(0).withLimits(few),
+                                RedisDoorOptions.at(0).with(it -> it.limits = few),
                                 Replicas.running("a").node("a"));
                 var me = client(door);
                 var listener = client(door)) {
@@ -190,7 +190,7 @@ class PubSubTest {
         var few = new Limits(10, 100, 1024, 1024, 1024, 2, 1 << 20, 1 << 20, 1 << 20);
         try (var door =
                         open(
-                                RedisDoorOptions.at(0).withLimits(few),
+                                RedisDoorOptions.at(0).with(it -> it.limits = few),
                                 Replicas.running("a").node("a"));
                 var me = client(door)) {
             assertThat(me.ask("SUBSCRIBE", "x".repeat(1_000)))

@@ -306,7 +306,7 @@ class RedisDoorTest extends OneDoor {
     @Test
     void closingDoesNotWaitForEver() throws Exception {
         var node = Replicas.running("a").node("a");
-        var door = open(OPTIONS.withTimeouts(Duration.ofSeconds(5), Duration.ofMillis(50)), node);
+        var door = open(OPTIONS.with(it -> it.shutdownTimeout = Duration.ofMillis(50)), node);
         try (var me = client(door);
                 var other = client(door)) {
             assertThat(me.ask("PING")).isEqualTo("+PONG");
@@ -321,7 +321,7 @@ class RedisDoorTest extends OneDoor {
     @Test
     void closingWaitsForNoClockAndForNoClientThatDoesNotRead() throws Exception {
         var node = Replicas.running("a").node("a");
-        var patient = OPTIONS.withTimeouts(Duration.ofSeconds(5), Duration.ofHours(1));
+        var patient = OPTIONS.with(it -> it.shutdownTimeout = Duration.ofHours(1));
         var door = open(patient, node);
         try (var waits = client(door);
                 var deaf = client(door);
@@ -358,8 +358,8 @@ class RedisDoorTest extends OneDoor {
         var popped = new TreeSet<String>();
         for (var seed = 0L; seed < 20; seed++) {
             var chance = seed;
-            var first = popped(OPTIONS.withChance(() -> chance));
-            assertThat(popped(OPTIONS.withChance(() -> chance))).isEqualTo(first);
+            var first = popped(OPTIONS.with(it -> it.chance = () -> chance));
+            assertThat(popped(OPTIONS.with(it -> it.chance = () -> chance))).isEqualTo(first);
             popped.add(first);
         }
         assertThat(popped).contains("[\"a\"]", "[\"b\"]", "[\"c\"]");
@@ -409,7 +409,7 @@ class RedisDoorTest extends OneDoor {
     /// Named as in Redis's `bind`: one behind a `-` that can't be had is left out.
     @Test
     void aDoorListensAtSeveralAddresses() throws IOException {
-        var options = RedisDoorOptions.at(0).withHost("127.0.0.1 127.0.0.2,-127.0.0.1");
+        var options = RedisDoorOptions.at(0).with(it -> it.host = "127.0.0.1 127.0.0.2,-127.0.0.1");
         var node = Replicas.running("a").node("a");
         try (var door = RedisDoor.open(options, node, Admin.none(), NodeInfo.none())) {
             var port = door.address().getPort();
@@ -418,7 +418,7 @@ class RedisDoorTest extends OneDoor {
                     assertThat(client.ask("PING")).isEqualTo("+PONG");
                 }
             }
-            var taken = RedisDoorOptions.at(port).withHost("127.0.0.3 127.0.0.2");
+            var taken = RedisDoorOptions.at(port).with(it -> it.host = "127.0.0.3 127.0.0.2");
             assertThatThrownBy(() -> RedisDoor.open(taken, node, Admin.none(), NodeInfo.none()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining("cannot listen at 127.0.0.2:" + port);

@@ -124,7 +124,7 @@ class ScriptsTest {
         var replicas = Replicas.running("a");
         var options =
                 RedisDoorOptions.at(0)
-                        .withScripts(new ScriptOptions(Duration.ofSeconds(5), 4 << 20));
+                        .with(it -> it.scripts = new ScriptOptions(Duration.ofSeconds(5), 4 << 20));
         try (var door = RedisDoor.open(options, replicas.node("a"), Admin.none(), NodeInfo.none());
                 var client = new RespClient(door.address());
                 var other = new RespClient(door.address())) {

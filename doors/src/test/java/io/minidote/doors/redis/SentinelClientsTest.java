@@ -86,7 +86,7 @@ class SentinelClientsTest {
         var replicas = new Replicas("a");
         try (var door =
                 RedisDoor.open(
-                        OneDoor.OPTIONS.withThreads(1),
+                        OneDoor.OPTIONS.with(it -> it.threads = 1),
                         hanging(replicas.node("a")),
                         Admin.none(),
                         node)) {

@@ -12,7 +12,7 @@ class TopologyTest {
 
     @Test
     void aReplicaIsAClusterOfOneIfSettingsSaySo() throws Exception {
-        var options = RedisDoorOptions.at(0).withCluster(true);
+        var options = RedisDoorOptions.at(0).with(it -> it.cluster = true);
         var replicas = Replicas.running("a");
         try (var door = RedisDoor.open(options, replicas.node("a"), Admin.none(), NodeInfo.none());
                 var client = new RespClient(door.address())) {

@@ -299,7 +299,8 @@ class UserRightsTest {
     @Test
     void clientsThatHaveNotLoggedInCanSendLittle() throws IOException {
         var replicas = Replicas.running("a");
-        var options = RedisDoorOptions.at(0).withPassword(Optional.of(Bytes.of("secret")));
+        var options =
+                RedisDoorOptions.at(0).with(it -> it.password = Optional.of(Bytes.of("secret")));
         try (var door =
                 RedisDoor.open(options, replicas.node("a"), Admin.none(), NodeInfo.none())) {
             try (var client = new RespClient(door.address())) {

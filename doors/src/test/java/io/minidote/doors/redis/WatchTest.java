@@ -105,7 +105,7 @@ class WatchTest {
         var few = new Limits(10, 100, 1024, 1024, 1024, 5, 1 << 20, 1 << 20, 1 << 20);
         try (var door =
                         open(
-                                RedisDoorOptions.at(0).withLimits(few),
+                                RedisDoorOptions.at(0).with(it -> it.limits = few),
                                 Replicas.running("a").node("a"));
                 var here = new RespClient(door.address())) {
             assertThat(here.ask("WATCH", "a", "b", "c", "d", "e")).isEqualTo("+OK");

@@ -92,95 +92,36 @@ public record RedisDoorOptions(
                 () -> ThreadLocalRandom.current().nextLong());
     }
 
-    public RedisDoorOptions withHost(String host) {
-        return with(copy -> copy.host = host);
-    }
-
-    public RedisDoorOptions withThreads(int threads) {
-        return with(copy -> copy.threads = threads);
-    }
-
-    public RedisDoorOptions withDatabases(int databases) {
-        return with(copy -> copy.databases = databases);
-    }
-
-    public RedisDoorOptions withLimits(Limits limits) {
-        return with(copy -> copy.limits = limits);
-    }
-
-    public RedisDoorOptions withTimeouts(Duration session, Duration shutdown) {
-        return with(copy -> {
-            copy.sessionTimeout = session;
-            copy.shutdownTimeout = shutdown;
-        });
-    }
-
-    public RedisDoorOptions withTakeTimeout(Duration take) {
-        return with(copy -> copy.takeTimeout = take);
-    }
-
-    public RedisDoorOptions withScripts(ScriptOptions scripts) {
-        return with(copy -> copy.scripts = scripts);
-    }
-
-    public RedisDoorOptions withBuild(String version, String commit) {
-        return with(copy -> {
-            copy.version = version;
-            copy.commit = commit;
-        });
-    }
-
-    public RedisDoorOptions withDeleteWins(List<KeyPrefix> deleteWins) {
-        return with(copy -> copy.deleteWins = deleteWins);
-    }
-
-    public RedisDoorOptions withPassword(Optional<Bytes> password) {
-        return with(copy -> copy.password = password);
-    }
-
-    public RedisDoorOptions withMemory(long memory) {
-        return with(copy -> copy.memory = memory);
-    }
-
-    public RedisDoorOptions withCluster(boolean cluster) {
-        return with(copy -> copy.cluster = cluster);
-    }
-
-    public RedisDoorOptions withTls(Optional<DoorTls> tls) {
-        return with(copy -> copy.tls = tls);
-    }
-
-    public RedisDoorOptions withChance(LongSupplier chance) {
-        return with(copy -> copy.chance = chance);
-    }
-
-    private RedisDoorOptions with(Consumer<Copy> change) {
+    /// These options with some changes.
+    public RedisDoorOptions with(Consumer<Copy> change) {
         var copy = new Copy();
         change.accept(copy);
         return copy.options();
     }
 
     /// A copy of the options that can be changed.
-    private final class Copy {
-        private String host = host();
-        private int port = port();
-        private int threads = threads();
-        private int databases = databases();
-        private Duration sessionTimeout = sessionTimeout();
-        private Duration takeTimeout = takeTimeout();
-        private Duration shutdownTimeout = shutdownTimeout();
-        private Limits limits = limits();
-        private ScriptOptions scripts = scripts();
-        private String version = version();
-        private String commit = commit();
-        private List<KeyPrefix> deleteWins = deleteWins();
-        private Optional<Bytes> password = password();
-        private long memory = memory();
-        private boolean cluster = cluster();
-        private Optional<DoorTls> tls = tls();
-        private LongSupplier chance = chance();
+    public final class Copy {
+        public String host = host();
+        public int port = port();
+        public int threads = threads();
+        public int databases = databases();
+        public Duration sessionTimeout = sessionTimeout();
+        public Duration takeTimeout = takeTimeout();
+        public Duration shutdownTimeout = shutdownTimeout();
+        public Limits limits = limits();
+        public ScriptOptions scripts = scripts();
+        public String version = version();
+        public String commit = commit();
+        public List<KeyPrefix> deleteWins = deleteWins();
+        public Optional<Bytes> password = password();
+        public long memory = memory();
+        public boolean cluster = cluster();
+        public Optional<DoorTls> tls = tls();
+        public LongSupplier chance = chance();
 
-        RedisDoorOptions options() {
+        private Copy() {}
+
+        private RedisDoorOptions options() {
             return new RedisDoorOptions(
                     host,
                     port,
