@@ -110,11 +110,6 @@ public record Portion(boolean continues, List<Piece> pieces) {
         return Seal.before(out.toParts());
     }
 
-    /// Upper bound of the length of [#write].
-    public long bytes() {
-        return HEAD + pieces.stream().mapToLong(Piece::bytes).sum();
-    }
-
     /// The value that it gives to the `counter_b` at its key.
     public Optional<BigInteger> boundedValue() {
         return pieces.isEmpty() ? Optional.empty() : pieces.getFirst().boundedValue();

@@ -16,6 +16,7 @@ import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionGroup;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.DenialLog;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.Writing;
@@ -26,6 +27,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.SequencedMap;
 import java.util.function.Function;
 
 /// ACL: the users and their rights.
@@ -129,23 +131,17 @@ public final class AclCommands {
         var told = new LinkedHashMap<String, Answer>();
         told.put("flags", Answer.bulks(user.flags()));
         told.put("passwords", Answer.bulks(user.hashes()));
-        tell(told, user.root());
-        told.put(
-                "selectors",
-                Answer.list(
-                        user.selectors(),
-                        selector -> {
-                            var inside = new LinkedHashMap<String, Answer>();
-                            tell(inside, selector);
-                            return Answer.pairs(inside);
-                        }));
+        told.putAll(rights(user.root()));
+        told.put("selectors", Answer.list(user.selectors(), each -> Answer.pairs(rights(each))));
         return Answer.pairs(told);
     }
 
-    private static void tell(LinkedHashMap<String, Answer> told, User.Shown selector) {
+    private static SequencedMap<String, Answer> rights(User.Shown selector) {
+        var told = new LinkedHashMap<String, Answer>();
         told.put("commands", Answer.bulk(selector.commands()));
         told.put("keys", new Answer.Bulk(selector.keys()));
         told.put("channels", new Answer.Bulk(selector.channels()));
+        return told;
     }
 
     private static Answer categories(Connection connection, Request request) {
@@ -216,31 +212,30 @@ public final class AclCommands {
             return Errors.NOT_AN_INTEGER;
         }
         var now = Instant.now();
-        return Answer.list(
-                log.newest(most),
-                entry -> {
-                    var told = new LinkedHashMap<String, Answer>();
-                    told.put("count", Answer.number(entry.count()));
-                    told.put("reason", Answer.bulk(entry.reason()));
-                    told.put("context", Answer.bulk(entry.context()));
-                    told.put("object", Answer.bulk(entry.object()));
-                    told.put("username", Answer.bulk(entry.user()));
-                    told.put(
-                            "age-seconds",
-                            new Answer.Real(
-                                    Duration.between(entry.at(), now).toMillis() / 1_000.0));
-                    told.put("client-info", Answer.bulk(entry.client()));
-                    told.put("entry-id", Answer.number(entry.id()));
-                    told.put("timestamp-created", Answer.number(entry.first().toEpochMilli()));
-                    told.put("timestamp-last-updated", Answer.number(entry.at().toEpochMilli()));
-                    return Answer.pairs(told);
-                });
+        return Answer.list(log.newest(most), entry -> describe(entry, now));
+    }
+
+    private static Answer describe(DenialLog.Entry entry, Instant now) {
+        var told = new LinkedHashMap<String, Answer>();
+        told.put("count", Answer.number(entry.count()));
+        told.put("reason", Answer.bulk(entry.reason()));
+        told.put("context", Answer.bulk(entry.context()));
+        told.put("object", Answer.bulk(entry.object()));
+        told.put("username", Answer.bulk(entry.user()));
+        told.put(
+                "age-seconds",
+                new Answer.Real(Duration.between(entry.at(), now).toMillis() / 1_000.0));
+        told.put("client-info", Answer.bulk(entry.client()));
+        told.put("entry-id", Answer.number(entry.id()));
+        told.put("timestamp-created", Answer.number(entry.first().toEpochMilli()));
+        told.put("timestamp-last-updated", Answer.number(entry.at().toEpochMilli()));
+        return Answer.pairs(told);
     }
 
     private static Command.Reading listing(Function<User, Bytes> shown) {
         return (context, request) -> {
             var users = DoorContext.of(request).users().all(context).values();
-            return new Answer.Many(Answer.bytes(users.stream().map(shown).toList()));
+            return Answer.list(users, shown.andThen(Answer.Bulk::new));
         };
     }
 

@@ -1,8 +1,6 @@
 package io.minidote.doors.redis.control;
 
 import io.minidote.base.Bytes;
-import io.minidote.crdt.Crdt;
-import io.minidote.crdt.DataType;
 import io.minidote.crdt.Key;
 import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Command;
@@ -85,14 +83,8 @@ public final class DiagnosticCommands {
                             "latency|histogram [command …]",
                             "Returns a histogram of each command's duration in microseconds.",
                             DiagnosticCommands::histogram),
-                    admin(
-                            "latency|doctor",
-                            "Refused: " + NO_DRAWING + ".",
-                            (_, _) -> Errors.notThere("latency|doctor", NO_DRAWING)),
-                    admin(
-                            "latency|graph event",
-                            "Refused: " + NO_DRAWING + ".",
-                            (_, _) -> Errors.notThere("latency|graph", NO_DRAWING)),
+                    refused("latency|doctor", Manner.ADMINISTERS, NO_DRAWING),
+                    refused("latency|graph event", Manner.ADMINISTERS, NO_DRAWING),
                     SERVER.help("latency"),
                     SERVER.container("memory", "Shows the use of memory."),
                     SERVER.read(
@@ -112,16 +104,8 @@ public final class DiagnosticCommands {
                             Manner.LOOKS_INSIDE,
                             "Reports the used part of memory.max.",
                             (connection, _) -> new Answer.Text(doctor(connection.door()))),
-                    SERVER.talk(
-                            "memory|purge",
-                            Manner.LOOKS_INSIDE,
-                            "Refused: " + BY_ITSELF + ".",
-                            (_, _) -> Errors.notThere("memory|purge", BY_ITSELF)),
-                    SERVER.talk(
-                            "memory|malloc-stats",
-                            Manner.LOOKS_INSIDE,
-                            "Refused: " + BY_ITSELF + ".",
-                            (_, _) -> Errors.notThere("memory|malloc-stats", BY_ITSELF)),
+                    refused("memory|purge", Manner.LOOKS_INSIDE, BY_ITSELF),
+                    refused("memory|malloc-stats", Manner.LOOKS_INSIDE, BY_ITSELF),
                     SERVER.help("memory"),
                     SERVER.container("debug", "Helps to test clients.", Fact.categories("admin")),
                     SERVER.flow(
@@ -250,30 +234,19 @@ public final class DiagnosticCommands {
         }
         var key = request.word(2);
         var types = context.types(request.bucket(), key);
-        return types.isEmpty()
-                ? Answer.NIL
-                : Answer.number(
-                        key.weight()
-                                + types.stream()
-                                        .mapToLong(type ->
-                                                weight(context, request.bucket(), key, type))
-                                        .sum());
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> long weight(
-            ReadContext context, Bytes bucket, Bytes key, DataType<S, O, E> type) {
-        return context.read(new Key<>(bucket, key, type)).weight();
+        var weight = key.weight();
+        for (var type : types) {
+            weight += context.read(new Key<>(request.bucket(), key, type)).weight();
+        }
+        return types.isEmpty() ? Answer.NIL : Answer.number(weight);
     }
 
     private static Answer object(ReadContext context, Request request) {
         var key = request.word(2);
         var text = new StringJoiner(" ");
         for (var type : context.types(request.bucket(), key)) {
-            text.add(
-                    "type:"
-                            + type.name()
-                            + " weight:"
-                            + weight(context, request.bucket(), key, type));
+            var weight = context.read(new Key<>(request.bucket(), key, type)).weight();
+            text.add("type:" + type.name() + " weight:" + weight);
         }
         return text.length() == 0
                 ? Answer.error("no such key")
@@ -316,5 +289,10 @@ public final class DiagnosticCommands {
 
     private static Command admin(String usage, String summary, ConnectionGroup.Talking talking) {
         return SERVER.talk(usage, Manner.ADMINISTERS, summary, talking);
+    }
+
+    private static Command refused(String usage, Manner manner, String why) {
+        var refusal = Errors.notThere(usage.split(" ", 2)[0], why);
+        return SERVER.talk(usage, manner, "Refused: " + why + ".", (_, _) -> refusal);
     }
 }

@@ -24,12 +24,12 @@ record Masters(List<Shard> all, Shard own, Function<Shard, String> id, Predicate
 
     private Answer range(Shard shard) {
         var node =
-                many(
+                Answer.many(
                         Answer.bulk(shard.host()),
                         Answer.number(shard.port()),
                         Answer.bulk(id.apply(shard)),
                         new Answer.Pairs(List.of()));
-        return many(Answer.number(shard.first()), Answer.number(shard.last()), node);
+        return Answer.many(Answer.number(shard.first()), Answer.number(shard.last()), node);
     }
 
     Answer shards() {
@@ -46,8 +46,8 @@ record Masters(List<Shard> all, Shard own, Function<Shard, String> id, Predicate
         node.put("replication-offset", Answer.ZERO);
         node.put("health", Answer.bulk(isDown.test(shard) ? "fail" : "online"));
         var both = new LinkedHashMap<String, Answer>();
-        both.put("slots", many(Answer.number(shard.first()), Answer.number(shard.last())));
-        both.put("nodes", many(Answer.pairs(node)));
+        both.put("slots", Answer.many(Answer.number(shard.first()), Answer.number(shard.last())));
+        both.put("nodes", Answer.many(Answer.pairs(node)));
         return Answer.pairs(both);
     }
 
@@ -103,9 +103,5 @@ record Masters(List<Shard> all, Shard own, Function<Shard, String> id, Predicate
 
     private int epoch(Shard shard) {
         return all.indexOf(shard) + 1;
-    }
-
-    private static Answer many(Answer... answers) {
-        return new Answer.Many(List.of(answers));
     }
 }

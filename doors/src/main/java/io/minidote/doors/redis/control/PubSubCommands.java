@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 
 /// The commands with which clients tell each other something that is not kept.
 public final class PubSubCommands {
@@ -88,7 +89,8 @@ public final class PubSubCommands {
                             "pubsub|numsub [channel …]",
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
                             "Returns the number of subscribers of each channel.",
-                            PubSubCommands::subscribers),
+                            (connection, request) ->
+                                    subscribers(connection, request, channel -> channel)),
                     PUBSUB.talk(
                             "pubsub|numpat",
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
@@ -105,12 +107,7 @@ public final class PubSubCommands {
                             Manner.LOOKS_AT_SUBSCRIPTIONS,
                             "Returns the number of subscribers of each SSUBSCRIBE channel.",
                             (connection, request) ->
-                                    numbers(
-                                            request.from(2),
-                                            channel ->
-                                                    all(connection)
-                                                            .subscribers(
-                                                                    Subscriptions.shard(channel)))),
+                                    subscribers(connection, request, Subscriptions::shard)),
                     PUBSUB.help("pubsub"));
 
     private PubSubCommands() {}
@@ -169,20 +166,13 @@ public final class PubSubCommands {
                 all.stream().filter(glob::matches).<Answer>map(Answer.Bulk::new).toList());
     }
 
-    private static Answer subscribers(Connection connection, Request request) {
-        var subscriptions = all(connection);
-        return numbers(request.from(2), subscriptions::subscribers);
-    }
-
-    private interface Counting {
-        int count(Bytes channel);
-    }
-
-    private static Answer numbers(List<Bytes> channels, Counting counting) {
+    /// @param stored the name of a channel in [Subscriptions]
+    private static Answer subscribers(
+            Connection connection, Request request, UnaryOperator<Bytes> stored) {
         var numbers = new ArrayList<Answer>();
-        for (var channel : channels) {
+        for (var channel : request.from(2)) {
             numbers.add(new Answer.Bulk(channel));
-            numbers.add(Answer.number(counting.count(channel)));
+            numbers.add(Answer.number(all(connection).subscribers(stored.apply(channel))));
         }
         return new Answer.Many(numbers);
     }

@@ -114,7 +114,7 @@ final class ServerInfo {
                 lines.putAll(door.nodeInfo().section(name));
                 lines.computeIfPresent(
                         "maxmemory",
-                        (_, most) -> Long.toString(door.eviction().limit(Long.parseLong(most))));
+                        (_, most) -> door.eviction().limit(Long.parseLong(most.toString())));
                 for (var field : UNUSED.getOrDefault(name, "").split(" ")) {
                     var colon = field.indexOf(':');
                     if (colon > 0) {
@@ -128,8 +128,8 @@ final class ServerInfo {
         return text.toString();
     }
 
-    private static SequencedMap<String, String> own(String section, DoorContext door) {
-        var lines = new LinkedHashMap<String, String>();
+    private static SequencedMap<String, Object> own(String section, DoorContext door) {
+        var lines = new LinkedHashMap<String, Object>();
         var counters = door.counters();
         switch (section) {
             case "server" -> {
@@ -141,80 +141,70 @@ final class ServerInfo {
                 lines.put(
                         "os", System.getProperty("os.name") + " " + System.getProperty("os.arch"));
                 lines.put("arch_bits", "64");
-                lines.put("java_version", Runtime.version().toString());
+                lines.put("java_version", Runtime.version());
                 lines.put("multiplexing_api", Transport.best().toString().toLowerCase(Locale.ROOT));
-                lines.put("process_id", Long.toString(ProcessHandle.current().pid()));
+                lines.put("process_id", ProcessHandle.current().pid());
                 lines.put("run_id", RUN_ID);
                 lines.put("io_threads_active", door.options().threads() > 1 ? "1" : "0");
-                lines.put("server_time_usec", Long.toString(1_000 * System.currentTimeMillis()));
-                lines.put("tcp_port", Integer.toString(door.address().getPort()));
-                lines.put("uptime_in_seconds", Long.toString(up.toSeconds()));
-                lines.put("uptime_in_days", Long.toString(up.toDays()));
+                lines.put("server_time_usec", 1_000 * System.currentTimeMillis());
+                lines.put("tcp_port", door.address().getPort());
+                lines.put("uptime_in_seconds", up.toSeconds());
+                lines.put("uptime_in_days", up.toDays());
             }
             case "clients" -> {
-                lines.put("connected_clients", counters.clients.toString());
-                lines.put("blocked_clients", counters.waiting.toString());
-                lines.put("maxclients", Integer.toString(door.options().limits().clients()));
+                lines.put("connected_clients", counters.clients);
+                lines.put("blocked_clients", counters.waiting);
+                lines.put("maxclients", door.options().limits().clients());
                 lines.put(
                         "watching_clients",
                         count(door, connection -> connection.clientInfo().watching > 0));
-                lines.put("tracking_clients", Integer.toString(door.invalidations().clients()));
+                lines.put("tracking_clients", door.invalidations().clients());
                 lines.put(
                         "clients_in_transaction",
                         count(door, connection -> connection.clientInfo().queued >= 0));
             }
             case "memory" -> {
                 lines.put("used_memory", "0"); // until the node knows its data
-                lines.put("used_memory_rss", Long.toString(ProcessUsage.now().memory()));
-                lines.put("java_heap_used", Long.toString(usedMemory()));
-                lines.put("number_of_cached_scripts", Integer.toString(door.scripts().size()));
-                lines.put("total_system_memory", Long.toString(systemMemory()));
-                lines.put("mem_clients_normal", Long.toString(door.output().bytes()));
-                lines.put("maxmemory_policy", door.eviction().policy().toString());
+                lines.put("used_memory_rss", ProcessUsage.now().memory());
+                lines.put("java_heap_used", usedMemory());
+                lines.put("number_of_cached_scripts", door.scripts().size());
+                lines.put("total_system_memory", systemMemory());
+                lines.put("mem_clients_normal", door.output().bytes());
+                lines.put("maxmemory_policy", door.eviction().policy());
             }
             case "persistence" -> {
                 lines.put(
                         "loading",
                         door.replica().serving() instanceof ReplicaAccess.Serving.Yes ? "0" : "1");
-                lines.put("rdb_last_save_time", Long.toString(door.opened().getEpochSecond()));
+                lines.put("rdb_last_save_time", door.opened().getEpochSecond());
             }
             case "stats" -> {
-                lines.put("total_connections_received", counters.accepted.toString());
-                lines.put("total_commands_processed", counters.commands.toString());
-                lines.put("total_net_input_bytes", counters.bytesIn.toString());
-                lines.put("total_net_output_bytes", counters.bytesOut.toString());
-                lines.put(
-                        "instantaneous_ops_per_sec",
-                        Long.toString(Math.round(door.rates().commands())));
+                lines.put("total_connections_received", counters.accepted);
+                lines.put("total_commands_processed", counters.commands);
+                lines.put("total_net_input_bytes", counters.bytesIn);
+                lines.put("total_net_output_bytes", counters.bytesOut);
+                lines.put("instantaneous_ops_per_sec", Math.round(door.rates().commands()));
                 lines.put("instantaneous_input_kbps", decimal(2, door.rates().received()));
                 lines.put("instantaneous_output_kbps", decimal(2, door.rates().sent()));
-                lines.put("keyspace_hits", Long.toString(door.commandStats().hits()));
-                lines.put("keyspace_misses", Long.toString(door.commandStats().misses()));
-                lines.put("rejected_connections", counters.rejected.toString());
-                lines.put("protocol_errors", counters.malformed.toString());
-                lines.put("foreign_protocol_disconnections", counters.foreign.toString());
-                lines.put(
-                        "client_output_buffer_limit_disconnections",
-                        counters.answersTooLong.toString());
-                lines.put("output_limit_disconnections", counters.closedForOutput.toString());
-                lines.put("input_limit_disconnections", counters.closedForInput.toString());
-                lines.put(
-                        "pubsub_channels",
-                        Integer.toString(door.subscriptions().channels(Where.HERE).size()));
-                lines.put(
-                        "pubsub_patterns",
-                        Integer.toString(door.subscriptions().patterns(Where.HERE)));
-                lines.put("evicted_keys", Long.toString(door.eviction().evicted()));
-                lines.put("tracking_total_keys", Integer.toString(door.invalidations().keys()));
-                lines.put("tracking_total_items", Long.toString(door.invalidations().items()));
-                lines.put(
-                        "tracking_total_prefixes", Long.toString(door.invalidations().prefixes()));
+                lines.put("keyspace_hits", door.commandStats().hits());
+                lines.put("keyspace_misses", door.commandStats().misses());
+                lines.put("rejected_connections", counters.rejected);
+                lines.put("protocol_errors", counters.malformed);
+                lines.put("foreign_protocol_disconnections", counters.foreign);
+                lines.put("client_output_buffer_limit_disconnections", counters.answersTooLong);
+                lines.put("output_limit_disconnections", counters.closedForOutput);
+                lines.put("input_limit_disconnections", counters.closedForInput);
+                lines.put("pubsub_channels", door.subscriptions().channels(Where.HERE).size());
+                lines.put("pubsub_patterns", door.subscriptions().patterns(Where.HERE));
+                lines.put("evicted_keys", door.eviction().evicted());
+                lines.put("tracking_total_keys", door.invalidations().keys());
+                lines.put("tracking_total_items", door.invalidations().items());
+                lines.put("tracking_total_prefixes", door.invalidations().prefixes());
                 lines.put(
                         "total_error_replies",
-                        Long.toString(
-                                door.commandStats().errors().values().stream()
-                                        .mapToLong(LongAdder::sum)
-                                        .sum()));
+                        door.commandStats().errors().values().stream()
+                                .mapToLong(LongAdder::sum)
+                                .sum());
             }
             case "cpu" -> {
                 var usage = ProcessUsage.now();
@@ -271,12 +261,12 @@ final class ServerInfo {
                 .getTotalMemorySize();
     }
 
-    private static String count(DoorContext door, Predicate<Connected> which) {
-        return Long.toString(door.connections().stream().filter(which).count());
+    private static long count(DoorContext door, Predicate<Connected> which) {
+        return door.connections().stream().filter(which).count();
     }
 
     private static void putCalls(
-            SequencedMap<String, String> lines, Command command, DoorContext door) {
+            SequencedMap<String, Object> lines, Command command, DoorContext door) {
         var calls = door.commandStats().of(command);
         var count = calls.calls();
         if (count > 0 || calls.rejected() > 0) {
@@ -293,7 +283,7 @@ final class ServerInfo {
     }
 
     private static void putLatency(
-            SequencedMap<String, String> lines, Command command, DoorContext door) {
+            SequencedMap<String, Object> lines, Command command, DoorContext door) {
         var calls = door.commandStats().of(command);
         if (calls.calls() > 0) {
             lines.put(

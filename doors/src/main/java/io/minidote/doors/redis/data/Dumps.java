@@ -103,7 +103,7 @@ public final class Dumps {
                 : restore(writing, request, replacing, until);
     }
 
-    /// Checks the value of IDLETIME or FREQ. Returns OK or an error.
+    /// Checks the value of IDLETIME or FREQ.
     private static void checkUse(String word, OptionReader options) {
         var n = options.nextInteger();
         if (word.equals("IDLETIME") && n < 0) {

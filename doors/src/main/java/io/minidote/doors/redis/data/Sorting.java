@@ -117,7 +117,7 @@ public final class Sorting {
         return read(request.from(0), true) instanceof Asked.Order order && order.target().isEmpty();
     }
 
-    /// The reply to a request that only reads.
+    /// Answers a request that only reads.
     private static Command.Reading reading(boolean mayStore) {
         return (context, request) ->
                 switch (read(request.from(0), mayStore)) {

@@ -205,7 +205,7 @@ public final class StreamGroups {
                 writing,
                 request,
                 (stream, _) ->
-                        OptionReader.end(request.word(4))
+                        OptionReader.end(request.word(4)) // only SETID accepts `-` and `+`
                                 .or(() -> place(stream, request.word(4)))
                                 .map(after -> new StreamOperation.MoveGroup(request.word(3), after))
                                 .map(move -> update(writing, request, move))

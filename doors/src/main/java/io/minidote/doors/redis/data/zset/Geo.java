@@ -152,6 +152,7 @@ public final class Geo {
         return places.unlessFailed(() -> SortedSetAdds.add(writing, request.with(words)));
     }
 
+    /// The place that the next two words describe.
     static Optional<Place> place(OptionReader words) {
         var longitude = words.next().number();
         var latitude = words.next().number();

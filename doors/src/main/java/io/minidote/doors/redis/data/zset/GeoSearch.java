@@ -144,7 +144,6 @@ record GeoSearch(
                             storesDistance));
         }
 
-        /// @return the index of the option's last word
         private void option() {
             switch (words.nextKeyword()) {
                 case "WITHDIST" -> withDistance = true;
@@ -234,7 +233,6 @@ record GeoSearch(
             height *= unit.metres;
         }
 
-        /// @return the index of its last word
         private void polygon() {
             var number = words.nextInteger(Answer.error("invalid number of vertices"));
             if (number < 3 || number > words.left() / 2) {
