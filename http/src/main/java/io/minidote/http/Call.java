@@ -80,7 +80,7 @@ record Call(
     void demandReadable() {
         parameter(MALFORMED)
                 .ifPresent(why -> {
-                    throw new Problem(ProblemType.MALFORMED, "the parameters: %s", why);
+                    throw Problem.malformed("the parameters: %s", why);
                 });
     }
 
@@ -116,12 +116,8 @@ record Call(
         }
         var number = Bytes.of(text.get()).integer();
         if (number.isEmpty() || number.getAsLong() < least || number.getAsLong() > most) {
-            throw new Problem(
-                    ProblemType.MALFORMED,
-                    "the parameter %s must be a whole number from %d to %d",
-                    name,
-                    least,
-                    most);
+            throw Problem.malformed(
+                    "the parameter %s must be a whole number from %d to %d", name, least, most);
         }
         return Math.toIntExact(number.getAsLong());
     }
@@ -154,7 +150,7 @@ record Call(
         return switch (SessionToken.parse(shards, move, text)) {
             case Decoded.Value<VectorClock>(var clock) -> clock;
             case Decoded.Malformed<VectorClock> malformed ->
-                    throw new Problem(ProblemType.MALFORMED, "%s is no clock: %s", what, malformed);
+                    throw Problem.malformed("%s is no clock: %s", what, malformed);
         };
     }
 
@@ -166,12 +162,9 @@ record Call(
         }
         var length = Bytes.of(text).length();
         if (length == 0 || length > RequestId.LONGEST) {
-            throw new Problem(
-                    ProblemType.MALFORMED,
+            throw Problem.malformed(
                     "the header %s has %d bytes, but must have 1 to %d",
-                    REQUEST_ID,
-                    length,
-                    RequestId.LONGEST);
+                    REQUEST_ID, length, RequestId.LONGEST);
         }
         return Optional.of(RequestId.of(text));
     }

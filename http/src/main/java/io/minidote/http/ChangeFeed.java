@@ -227,7 +227,7 @@ final class ChangeFeed implements HttpFeed, Watcher {
     /// the text.
     private Supplier<byte[]> changed(Key<?, ?, ?> object, View view) {
         if (!values) {
-            return () -> Json.write(ObjectName.of(object).json());
+            return () -> Json.write(ObjectName.json(object));
         }
         var state = view.read(object);
         return () -> printed.json(object, state);

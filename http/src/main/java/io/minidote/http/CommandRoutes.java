@@ -77,11 +77,9 @@ final class CommandRoutes {
 
     private Reply run(Call call) {
         if (call.requestId().isPresent() || !call.clock().isEmpty()) {
-            throw new Problem(
-                    ProblemType.MALFORMED,
+            throw Problem.malformed(
                     "commands take no header %s or %s: use MINIDOTE.ONCE and MINIDOTE.AFTER",
-                    Call.REQUEST_ID,
-                    Call.CLOCK);
+                    Call.REQUEST_ID, Call.CLOCK);
         }
         var request = call.json();
         Json.demandOnly(request, "the body", COMMANDS, DATABASE);
@@ -142,8 +140,7 @@ final class CommandRoutes {
 
     private static List<List<Bytes>> commands(JsonNode list) {
         if (!list.isArray() || list.isEmpty() || list.size() > MOST) {
-            throw new Problem(
-                    ProblemType.MALFORMED,
+            throw Problem.malformed(
                     "commands must be a list of 1 to %d commands, such as [\"GET a\", [\"GET\", \"b\"]]",
                     MOST);
         }
@@ -163,7 +160,7 @@ final class CommandRoutes {
             commands.add(words);
         }
         if (isQueueing) {
-            throw new Problem(ProblemType.MALFORMED, "MULTI needs its EXEC in the same request");
+            throw Problem.malformed("MULTI needs its EXEC in the same request");
         }
         return commands;
     }
@@ -175,7 +172,7 @@ final class CommandRoutes {
                         ? command.valueStream().map(word -> Json.bytes(word, "a word")).toList()
                         : split(Json.bytes(command, "a command"));
         if (words.isEmpty()) {
-            throw new Problem(ProblemType.MALFORMED, "a command has no words");
+            throw Problem.malformed("a command has no words");
         }
         RequestMemory.takeForRequest(
                 Price.COPY, 0, words.stream().mapToLong(word -> 2 * word.weight()).sum());
@@ -190,8 +187,7 @@ final class CommandRoutes {
         RequestMemory.takeForRequest(Price.OPERATION, spaces, line.length());
         return QuotedWords.split(line.toArray())
                 .orElseThrow(() ->
-                        new Problem(
-                                ProblemType.MALFORMED,
+                        Problem.malformed(
                                 "each quote must close at the end of a word: %s",
                                 Excerpt.of(line.text())));
     }

@@ -186,8 +186,7 @@ final class DocumentRoutes {
     /// @param name tells the request from others with the same body and id
     private Reply update(Call call, String name, JsonText body, Consumer<OpenDocument> steps) {
         if (call.headers().contains(HttpHeaderNames.IF_MATCH)) {
-            throw new Problem(
-                    ProblemType.MALFORMED,
+            throw Problem.malformed(
                     "documents have no ETag for If-Match; use the operation test of a JSON Patch");
         }
         var key = key(call);
@@ -220,7 +219,7 @@ final class DocumentRoutes {
         try {
             return reading.get();
         } catch (DocumentError error) {
-            throw new Problem(ProblemType.MALFORMED, "%s is invalid: %s", what, error.why());
+            throw Problem.malformed("%s is invalid: %s", what, error.why());
         }
     }
 }

@@ -192,7 +192,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
                         "the first line may have %d bytes, and all headers %d",
                         LONGEST_LINE,
                         LONGEST_HEADERS)
-                : new Problem(ProblemType.MALFORMED, "this is no request of HTTP/1.1");
+                : Problem.malformed("this is no request of HTTP/1.1");
     }
 
     private String address() {

@@ -33,14 +33,6 @@ final class HttpStatistics {
             return took.get(bucket);
         }
 
-        long count() {
-            var count = 0L;
-            for (var i = 0; i < took.length(); i++) {
-                count += took.get(i);
-            }
-            return count;
-        }
-
         double seconds() {
             return nanos.sum() / 1e9;
         }

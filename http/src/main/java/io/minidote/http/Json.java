@@ -84,14 +84,13 @@ final class Json {
 
     static JsonNode read(ByteBuf body) {
         if (!body.isReadable()) {
-            throw new Problem(ProblemType.MALFORMED, "the body is empty, but must be JSON");
+            throw Problem.malformed("the body is empty, but must be JSON");
         }
         try {
             return MAPPER.readTree((InputStream) new ByteBufInputStream(body.duplicate()));
         } catch (JacksonException wrong) {
             var place = wrong.getLocation();
-            throw new Problem(
-                    ProblemType.MALFORMED,
+            throw Problem.malformed(
                     "the body is no JSON that can be read: %s%s",
                     Excerpt.of(
                             ADVICE.matcher(String.valueOf(wrong.getOriginalMessage()))
@@ -109,12 +108,9 @@ final class Json {
     static void demandOnly(JsonNode object, String what, String... names) {
         for (var name : object.propertyNames()) {
             if (!List.of(names).contains(name)) {
-                throw new Problem(
-                        ProblemType.MALFORMED,
+                throw Problem.malformed(
                         "%s has a member %s, but may only have %s",
-                        what,
-                        Excerpt.of(name),
-                        String.join(", ", names));
+                        what, Excerpt.of(name), String.join(", ", names));
             }
         }
     }
@@ -172,18 +168,13 @@ final class Json {
             try {
                 return Bytes.owning(Base64.getDecoder().decode(node.path(BASE64).stringValue()));
             } catch (IllegalArgumentException wrong) {
-                throw new Problem(
-                        ProblemType.MALFORMED,
-                        "%s is no base64: %s",
-                        what,
-                        String.valueOf(wrong.getMessage()));
+                throw Problem.malformed(
+                        "%s is no base64: %s", what, String.valueOf(wrong.getMessage()));
             }
         }
-        throw new Problem(
-                ProblemType.MALFORMED,
+        throw Problem.malformed(
                 "%s is %s, but must be a text, a number, or {\"base64\": \"…\"}",
-                what,
-                Excerpt.of(node.toString()));
+                what, Excerpt.of(node.toString()));
     }
 
     /// The JSON text of a value.
@@ -206,8 +197,7 @@ final class Json {
             encoded.get(bytes);
             return Bytes.owning(bytes);
         } catch (CharacterCodingException _) {
-            throw new Problem(
-                    ProblemType.MALFORMED, "%s has half a character: a lone surrogate", what);
+            throw Problem.malformed("%s has half a character: a lone surrogate", what);
         }
     }
 }

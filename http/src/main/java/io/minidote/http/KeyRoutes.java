@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -120,34 +121,24 @@ final class KeyRoutes {
         var groups = new LinkedHashMap<Bytes, ObjectNode>();
         var place = place(call);
         var lookedAt = 0;
+        BiConsumer<Bytes, List<DataType<?, ?, ?>>> list =
+                (key, types) -> {
+                    if (!wanted.test(key)) {
+                        return;
+                    }
+                    var end = delimiter.isEmpty() ? -1 : letters(key).indexOf(delimiter, from);
+                    if (end < 0) {
+                        keys.add(listed(view, name, key, types));
+                    } else {
+                        var group =
+                                groups.computeIfAbsent(
+                                        key.slice(0, end + delimiter.length()),
+                                        prefix -> group(prefix, listed(view, name, key, types)));
+                        group.put("keys", group.path("keys").intValue() + 1);
+                    }
+                };
         do {
-            place =
-                    bucket.walk(
-                            place,
-                            count,
-                            (key, types) -> {
-                                if (!wanted.test(key)) {
-                                    return;
-                                }
-                                var end =
-                                        delimiter.isEmpty()
-                                                ? -1
-                                                : letters(key).indexOf(delimiter, from);
-                                if (end < 0) {
-                                    keys.add(listed(view, name, key, types));
-                                } else {
-                                    var group =
-                                            groups.computeIfAbsent(
-                                                    key.slice(0, end + delimiter.length()),
-                                                    prefix ->
-                                                            group(
-                                                                    prefix,
-                                                                    listed(
-                                                                            view, name, key,
-                                                                            types)));
-                                    group.put("keys", group.path("keys").intValue() + 1);
-                                }
-                            });
+            place = bucket.walk(place, count, list);
             lookedAt += count;
         } while (place != 0 && keys.size() + groups.size() < count && lookedAt < LOOKED_AT);
         if (!delimiter.isEmpty()) {
@@ -177,8 +168,7 @@ final class KeyRoutes {
         try {
             return Long.parseUnsignedLong(cursor);
         } catch (NumberFormatException _) {
-            throw new Problem(
-                    ProblemType.MALFORMED, "the parameter cursor must be that of the last reply");
+            throw Problem.malformed("the parameter cursor must be that of the last reply");
         }
     }
 
@@ -195,11 +185,9 @@ final class KeyRoutes {
         }
         var pattern = first(call, "match");
         if (pattern.length() > Glob.LONGEST) {
-            throw new Problem(
-                    ProblemType.MALFORMED,
+            throw Problem.malformed(
                     "the parameter match has %d bytes, but may have %d",
-                    pattern.length(),
-                    Glob.LONGEST);
+                    pattern.length(), Glob.LONGEST);
         }
         return pattern.length() == 0 ? wanted : wanted.and(Glob.exact(pattern)::matches);
     }
@@ -241,7 +229,7 @@ final class KeyRoutes {
     private static <S extends Crdt<S, O, E>, O, E> ObjectNode object(
             View view, Key<S, O, E> key, int most) {
         var state = view.read(key);
-        var object = ObjectName.of(key).json(state, most);
+        var object = ObjectName.json(key, state, most);
         var hidden = state.beaten();
         if (!hidden.isEmpty()) {
             var list = object.putArray("hidden");

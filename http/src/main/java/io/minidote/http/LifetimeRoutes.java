@@ -89,11 +89,9 @@ final class LifetimeRoutes {
         Json.demandOnly(json, "the body", SECONDS);
         var seconds = json.path(SECONDS).longValue(0);
         if (seconds < 1 || seconds > LONGEST_SECONDS) {
-            throw new Problem(
-                    ProblemType.MALFORMED,
+            throw Problem.malformed(
                     "the body is %s, but must have a whole number of seconds from 1 to %d",
-                    Excerpt.of(json.toString()),
-                    LONGEST_SECONDS);
+                    Excerpt.of(json.toString()), LONGEST_SECONDS);
         }
         return update(
                 call,

@@ -132,8 +132,7 @@ final class NodeRoutes {
         demand(call, Gate.ADMINISTER);
         var words = call.json().path("words");
         if (!words.isArray() || !words.valueStream().allMatch(word -> word.isString())) {
-            throw new Problem(
-                    ProblemType.MALFORMED,
+            throw Problem.malformed(
                     "the body is %s, but must be such as {\"words\": [\"heal\", \"all\"]}",
                     Excerpt.of(call.json().toString()));
         }

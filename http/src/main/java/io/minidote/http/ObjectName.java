@@ -7,8 +7,6 @@ import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
-import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -23,38 +21,28 @@ final class ObjectName {
     /// The bucket of the Redis door's database 0.
     private static final Bytes USUAL_BUCKET = Bytes.of("0");
 
-    private final Key<?, ?, ?> key;
-
-    private ObjectName(Key<?, ?, ?> key) {
-        this.key = key;
-    }
-
-    static ObjectName of(Key<?, ?, ?> key) {
-        return new ObjectName(key);
-    }
+    private ObjectName() {}
 
     static Key<?, ?, ?> parse(Bytes bucket, Bytes type, Bytes key) {
-        return name(bucket, type(type.text()), key);
+        return new Key<>(bucket, key, type(type.text()));
     }
 
     /// @param what the name of the object in an error
     static Key<?, ?, ?> parse(JsonNode node, String what) {
         if (!node.isObject() || !node.path(TYPE).isString() || !node.has(KEY)) {
-            throw new Problem(
-                    ProblemType.MALFORMED,
+            throw Problem.malformed(
                     "%s is %s, but must be an object with the members type, key and, unless it is 0,"
                             + " bucket",
-                    what,
-                    Excerpt.of(node.toString()));
+                    what, Excerpt.of(node.toString()));
         }
         // A client may send back an object of a reply unchanged.
         Json.demandOnly(node, what, BUCKET, TYPE, KEY, "do", "value", "size");
-        return name(
+        var bucket =
                 node.has(BUCKET)
                         ? Json.bytes(node.path(BUCKET), "the bucket of " + what)
-                        : USUAL_BUCKET,
-                type(node.path(TYPE).stringValue()),
-                Json.bytes(node.path(KEY), "the key of " + what));
+                        : USUAL_BUCKET;
+        var type = type(node.path(TYPE).stringValue());
+        return new Key<>(bucket, Json.bytes(node.path(KEY), "the key of " + what), type);
     }
 
     private static DataType<?, ?, ?> type(String name) {
@@ -69,21 +57,8 @@ final class ObjectName {
                                         .collect(Collectors.joining(", "))));
     }
 
-    private static <S extends Crdt<S, O, E>, O, E> Key<S, O, E> name(
-            Bytes bucket, DataType<S, O, E> type, Bytes key) {
-        return new Key<>(bucket, key, type);
-    }
-
     /// The members that [#parse] reads.
-    SequencedMap<String, Object> members() {
-        var members = new LinkedHashMap<String, Object>();
-        members.put(BUCKET, Json.of(key.bucket()));
-        members.put(TYPE, key.type().name());
-        members.put(KEY, Json.of(key.key()));
-        return members;
-    }
-
-    ObjectNode json() {
+    static ObjectNode json(Key<?, ?, ?> key) {
         var json = Json.object();
         json.set(BUCKET, Json.of(key.bucket()));
         json.put(TYPE, key.type().name());
@@ -94,8 +69,8 @@ final class ObjectName {
     /// The object with its value.
     ///
     /// @param most the maximum number of elements. Unless it is [ValueJson#ALL], the size is added
-    ObjectNode json(Crdt<?, ?, ?> state, int most) {
-        var json = json();
+    static ObjectNode json(Key<?, ?, ?> key, Crdt<?, ?, ?> state, int most) {
+        var json = json(key);
         json.set("value", ValueJson.of(key.type(), state, most));
         if (most != ValueJson.ALL) {
             json.put("size", Extent.elements(state));

@@ -84,7 +84,7 @@ final class ObjectRoutes {
         var view =
                 replica.viewOf(List.of(key), call, call.parameter(ReplicaRequests.AT).orElse(""));
         var most = call.number(ELEMENTS, ValueJson.ALL, 0, ValueJson.ALL);
-        return Reply.json(ObjectName.of(key).json(view.read(key), most)).at(view);
+        return Reply.json(ObjectName.json(key, view.read(key), most)).at(view);
     }
 
     private Reply readAll(Call call) {
@@ -99,7 +99,7 @@ final class ObjectRoutes {
     static Reply objects(View view, List<Key<?, ?, ?>> keys, int most) {
         var reply = Json.object();
         var objects = reply.putArray("objects");
-        keys.forEach(key -> objects.add(ObjectName.of(key).json(view.read(key), most)));
+        keys.forEach(key -> objects.add(ObjectName.json(key, view.read(key), most)));
         return Reply.json(reply).at(view);
     }
 
@@ -113,11 +113,9 @@ final class ObjectRoutes {
     static List<JsonNode> elements(JsonNode json, String member) {
         var list = json.path(member);
         if (!list.isArray()) {
-            throw new Problem(
-                    ProblemType.MALFORMED,
+            throw Problem.malformed(
                     "the body is %s, but must be an object with a list called %s",
-                    Excerpt.of(json.toString()),
-                    member);
+                    Excerpt.of(json.toString()), member);
         }
         return List.copyOf(list.values());
     }
@@ -135,15 +133,12 @@ final class ObjectRoutes {
     }
 
     private static <S extends Crdt<S, O, E>, O, E> Change<S, O, E> reset(Key<S, O, E> key) {
-        return new Change<>(
-                key,
-                key.type()
-                        .reset()
-                        .orElseThrow(() ->
-                                new Problem(
-                                        ProblemType.REFUSED,
-                                        "%s only grows and has no reset",
-                                        key.type().name())));
+        var reset = key.type().reset();
+        if (reset.isEmpty()) {
+            throw new Problem(
+                    ProblemType.REFUSED, "%s only grows and has no reset", key.type().name());
+        }
+        return new Change<>(key, reset.get());
     }
 
     private Reply updateAll(Call call) {

@@ -135,7 +135,7 @@ final class ObjectUpdate {
         for (var each : ObjectRoutes.elements(json, "updates")) {
             var key = ObjectName.parse(each, "one of updates");
             if (!each.has("do")) {
-                throw new Problem(ProblemType.MALFORMED, "the update of %s has no member do", key);
+                throw Problem.malformed("the update of %s has no member do", key);
             }
             changes.addAll(Operations.parse(key, each.path("do")));
         }
@@ -277,7 +277,7 @@ final class ObjectUpdate {
         }
         var objects = Json.array();
         for (var i = 0; i < keys.size(); i++) {
-            objects.add(ObjectName.of(keys.get(i)).json(after.get(i), ValueJson.ALL));
+            objects.add(ObjectName.json(keys.get(i), after.get(i), ValueJson.ALL));
         }
         return Json.write(
                 form == Form.OBJECT ? objects.path(0) : Json.object().set("objects", objects));

@@ -142,15 +142,10 @@ final class OpenApi {
         encoded.putObject("properties").putObject("base64").put(TYPE, STRING);
         encoded.putArray("required").add("base64");
 
-        var name = object(schemas, "ObjectName", "The name of an object.", TYPE, "key");
-        refer(name.putObject("bucket"), "schemas", "Bytes");
-        typeNames(name.putObject(TYPE));
-        refer(name.putObject("key"), "schemas", "Bytes");
+        addName(object(schemas, "ObjectName", "The name of an object.", TYPE, "key"));
 
         var object = object(schemas, "Object", "An object with its value.", TYPE, "key", "value");
-        refer(object.putObject("bucket"), "schemas", "Bytes");
-        typeNames(object.putObject(TYPE));
-        refer(object.putObject("key"), "schemas", "Bytes");
+        addName(object);
         object.putObject("value")
                 .put(
                         DESCRIPTION,
@@ -164,9 +159,7 @@ final class OpenApi {
         var reading = list(schemas, "Reading", "objects", "ObjectName");
         reading.putObject("at").put(TYPE, STRING).put(DESCRIPTION, "An earlier time, or a clock.");
         var update = object(schemas, "Update", "Operations on one object.", TYPE, "key", "do");
-        refer(update.putObject("bucket"), "schemas", "Bytes");
-        typeNames(update.putObject(TYPE));
-        refer(update.putObject("key"), "schemas", "Bytes");
+        addName(update);
         refer(update.putObject("do"), "schemas", "Operations");
         list(schemas, "Updating", "updates", "Update");
         var committing = list(schemas, "Committing", "updates", "Update");
@@ -264,10 +257,11 @@ final class OpenApi {
         return properties;
     }
 
-    private static void typeNames(ObjectNode schema) {
-        schema.put(TYPE, STRING);
-        var names = schema.putArray("enum");
-        DataTypes.ALL.forEach(entry -> names.add(entry.type().name()));
+    private static void addName(ObjectNode properties) {
+        refer(properties.putObject("bucket"), "schemas", "Bytes");
+        var types = properties.putObject(TYPE).put(TYPE, STRING).putArray("enum");
+        DataTypes.ALL.forEach(entry -> types.add(entry.type().name()));
+        refer(properties.putObject("key"), "schemas", "Bytes");
     }
 
     private static void operations(ObjectNode schema) {

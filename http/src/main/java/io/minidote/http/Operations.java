@@ -26,7 +26,7 @@ final class Operations {
             parseOne(key, node, changes);
         }
         if (changes.isEmpty()) {
-            throw new Problem(ProblemType.MALFORMED, "there is no operation for %s", key);
+            throw Problem.malformed("there is no operation for %s", key);
         }
         return changes;
     }
@@ -39,8 +39,7 @@ final class Operations {
             node.forEachEntry((name, arguments) ->
                     changes.add(new Change<>(key, operation(key, name, arguments))));
         } else {
-            throw new Problem(
-                    ProblemType.MALFORMED,
+            throw Problem.malformed(
                     "an operation is %s, but must be its name, or an object with its name and its"
                             + " arguments",
                     Excerpt.of(node.toString()));
@@ -65,13 +64,11 @@ final class Operations {
             if (syntax.name().equals(name)) {
                 return switch (syntax.parse().apply(words(syntax, arguments))) {
                     case Syntax.Parsed.Operation<O>(var operation) -> operation;
-                    case Syntax.Parsed.Malformed<O>(var why) ->
-                            throw new Problem(ProblemType.MALFORMED, why);
+                    case Syntax.Parsed.Malformed<O>(var why) -> throw Problem.malformed(why);
                 };
             }
         }
-        throw new Problem(
-                ProblemType.MALFORMED,
+        throw Problem.malformed(
                 "%s has no operation '%s': it has %s",
                 key.type().name(),
                 Excerpt.of(name),

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.GZIPOutputStream;
@@ -93,17 +92,16 @@ final class Pages {
 
     private static Reply explain(Call call) {
         var word = call.variable("problem").text();
-        var type =
-                Arrays.stream(ProblemType.values())
-                        .filter(each -> each.word().equals(word))
-                        .findFirst()
-                        .orElseThrow(() ->
-                                new Problem(
-                                        ProblemType.NOT_FOUND, "there is no problem of that name"));
-        return Reply.text(
-                200,
-                "%s (%d %s)%n%n%s%n%s%n"
-                        .formatted(type.title, type.status, word, type.meaning, type.advice));
+        for (var type : ProblemType.values()) {
+            if (type.word().equals(word)) {
+                return Reply.text(
+                        200,
+                        "%s (%d %s)%n%n%s%n%s%n"
+                                .formatted(
+                                        type.title, type.status, word, type.meaning, type.advice));
+            }
+        }
+        throw new Problem(ProblemType.NOT_FOUND, "there is no problem of that name");
     }
 
     /// @param zipped the compressed reply, for clients that accept it

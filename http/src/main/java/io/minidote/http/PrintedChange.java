@@ -17,7 +17,7 @@ final class PrintedChange {
         private Printed(Key<?, ?, ?> object, Crdt<?, ?, ?> state) {
             this.object = object;
             this.state = state;
-            json = Json.write(ObjectName.of(object).json(state, ValueJson.ALL));
+            json = Json.write(ObjectName.json(object, state, ValueJson.ALL));
         }
     }
 
@@ -31,7 +31,7 @@ final class PrintedChange {
                 printed = new Printed(object, state);
             } catch (Problem tooLong) {
                 RequestMemory.release();
-                return Json.write(ObjectName.of(object).json());
+                return Json.write(ObjectName.json(object));
             } finally {
                 RequestMemory.release();
             }

@@ -32,6 +32,10 @@ final class Problem extends RuntimeException {
         this.type = type;
     }
 
+    static Problem malformed(String detail, Object... values) {
+        return new Problem(ProblemType.MALFORMED, detail, values);
+    }
+
     /// A detail may quote an argument of any length.
     private static String shortened(String detail) {
         return detail.length() <= LONGEST
@@ -101,11 +105,7 @@ final class Problem extends RuntimeException {
             case Response.Stopped(var why) -> new Problem(ProblemType.STOPPED, why);
             case Response.Changed(var objects) ->
                     new Problem(ProblemType.CHANGED, "%s", objects.getFirst())
-                            .with(
-                                    "objects",
-                                    objects.stream()
-                                            .map(object -> ObjectName.of(object).members())
-                                            .toList());
+                            .with("objects", objects.stream().map(ObjectName::json).toList());
             case Response.Updated _,
                     Response.UpdatedEach _,
                     Response.Covered _,

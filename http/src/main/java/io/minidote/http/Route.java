@@ -99,8 +99,7 @@ record Route(
         for (var name : call.query().keySet()) {
             var known = parameters.stream().filter(each -> each.name().equals(name)).findFirst();
             if (known.isEmpty()) {
-                throw new Problem(
-                        ProblemType.MALFORMED,
+                throw Problem.malformed(
                         "there is no parameter %s here: %s",
                         Excerpt.of(name),
                         parameters.isEmpty()
@@ -111,8 +110,7 @@ record Route(
                                                 .collect(Collectors.joining(", ")));
             }
             if (known.get().schema().equals("boolean") && !BOOLEAN.containsAll(call.all(name))) {
-                throw new Problem(
-                        ProblemType.MALFORMED, "the parameter %s must be true or false", name);
+                throw Problem.malformed("the parameter %s must be true or false", name);
             }
         }
     }

@@ -75,8 +75,7 @@ final class RouteTable {
                     from <= segment.length() ? Character.digit(segment.charAt(from - 2), 16) : -1;
             var low = from <= segment.length() ? Character.digit(segment.charAt(from - 1), 16) : -1;
             if (high < 0 || low < 0) {
-                throw new Problem(
-                        ProblemType.MALFORMED,
+                throw Problem.malformed(
                         "%s has a %% that is not followed by two hexadecimal digits",
                         Excerpt.of(segment));
             }

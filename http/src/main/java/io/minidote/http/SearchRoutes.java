@@ -314,7 +314,7 @@ record SearchRoutes(HttpBackend backend, ReplicaRequests replica) {
                                 Bytes.of(2)));
         var parameters = body.path("parameters");
         if (!parameters.isMissingNode() && !parameters.isObject()) {
-            throw new Problem(ProblemType.MALFORMED, "parameters must be an object");
+            throw Problem.malformed("parameters must be an object");
         }
         words.addAll(List.of(Bytes.of("PARAMS"), Bytes.of(2L * parameters.size())));
         for (var each : parameters.properties()) {
@@ -332,7 +332,7 @@ record SearchRoutes(HttpBackend backend, ReplicaRequests replica) {
         var vector = new float[array.size()];
         for (var i = 0; i < vector.length; i++) {
             if (!array.get(i).isNumber()) {
-                throw new Problem(ProblemType.MALFORMED, "a vector must be a list of numbers");
+                throw Problem.malformed("a vector must be a list of numbers");
             }
             vector[i] = array.get(i).numberValue().floatValue();
         }
@@ -341,7 +341,7 @@ record SearchRoutes(HttpBackend backend, ReplicaRequests replica) {
 
     private static List<Bytes> words(JsonNode body, String member) {
         if (!body.path(member).isArray()) {
-            throw new Problem(ProblemType.MALFORMED, "%s must be a list of words", member);
+            throw Problem.malformed("%s must be a list of words", member);
         }
         return body.path(member)
                 .valueStream()
