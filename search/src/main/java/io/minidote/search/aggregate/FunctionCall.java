@@ -36,14 +36,8 @@ record FunctionCall(String name, List<Expression> arguments) {
             case "exists" -> {
                 takes(1, 1);
                 yield arguments.getFirst() instanceof Expression.Property(var property)
-                        ? (row, _) ->
-                                Value.of(
-                                        !Value.nil()
-                                                .equals(
-                                                        row.fields()
-                                                                .getOrDefault(
-                                                                        property, Value.nil())))
-                        : unary(value -> Value.of(!value.equals(Value.nil())));
+                        ? (row, _) -> exists(row.fields().getOrDefault(property, Value.nil()))
+                        : unary(FunctionCall::exists);
             }
             case "case" -> {
                 takes(3, 3);
@@ -95,18 +89,7 @@ record FunctionCall(String name, List<Expression> arguments) {
             case "dayofmonth" -> time(ZonedDateTime::getDayOfMonth);
             case "dayofweek" -> time(time -> time.getDayOfWeek().getValue() % 7);
             case "dayofyear" -> time(time -> time.getDayOfYear() - 1);
-            case "timefmt" ->
-                    of(
-                            1,
-                            2,
-                            values ->
-                                    time(values.getFirst())
-                                            .map(time ->
-                                                    Value.of(
-                                                            TimeFormat.print(
-                                                                    time,
-                                                                    option(values, 1, "%FT%TZ"))))
-                                            .orElse(Value.nil()));
+            case "timefmt" -> of(1, 2, this::printTime);
             case "parsetime" ->
                     of(
                             2,
@@ -119,6 +102,16 @@ record FunctionCall(String name, List<Expression> arguments) {
             case "matched_terms" -> throw SearchException.unsupported("matched_terms()");
             default -> throw SearchException.invalid("Unknown function name '%s'", name);
         };
+    }
+
+    private static Value exists(Value value) {
+        return Value.of(!value.equals(Value.nil()));
+    }
+
+    private Value printTime(List<Value> values) {
+        return time(values.getFirst())
+                .map(time -> Value.of(TimeFormat.print(time, option(values, 1, "%FT%TZ"))))
+                .orElse(Value.nil());
     }
 
     private void takes(int least, int most) {

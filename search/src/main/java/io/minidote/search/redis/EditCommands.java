@@ -9,11 +9,13 @@ import io.minidote.doors.redis.command.CommandGroup;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
+import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.connection.ConnectionStep;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.Access;
 import io.minidote.doors.users.UserData;
 import io.minidote.node.Node;
+import io.minidote.replica.Writing;
 import io.minidote.search.schema.Arguments;
 import io.minidote.search.schema.SearchException;
 import io.minidote.search.service.IndexEdit;
@@ -22,6 +24,7 @@ import io.minidote.search.service.SearchService;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /// The commands that change indexes and aliases, and the one by which shards ask each other.
@@ -120,26 +123,14 @@ record EditCommands(Node node, CommandGroup group) {
                                 apply(
                                         parse.apply(request),
                                         mayRepeat,
-                                        edit ->
-                                                SearchService.of(node)
-                                                        .edit(
-                                                                edit,
-                                                                SearchRights.caller(request),
-                                                                author(request))))
+                                        edit -> everywhere(edit, request)))
                         .writing()
                         .changing((writing, request) ->
                                 SearchReplies.guarded(() ->
                                         apply(
                                                         parse.apply(request),
                                                         mayRepeat,
-                                                        edit -> {
-                                                            edit.apply(
-                                                                    writing,
-                                                                    SearchRights.author(
-                                                                            request,
-                                                                            UserData.of(writing)));
-                                                            return VectorClock.EMPTY;
-                                                        })
+                                                        edit -> here(edit, request, writing))
                                                 .reply));
         return group.flow(usage, manner, summary, CONCURRENT, step, Trait.FOR_EVERY_SHARD);
     }
@@ -157,8 +148,14 @@ record EditCommands(Node node, CommandGroup group) {
         }
     }
 
-    private IndexEdit.Author author(Request request) {
-        return SearchRights.author(request, UserData.of(node.view()));
+    private VectorClock everywhere(IndexEdit edit, Request request) {
+        var author = SearchRights.author(request, UserData.of(node.view()));
+        return SearchService.of(node).edit(edit, SearchRights.caller(request), author);
+    }
+
+    private static VectorClock here(IndexEdit edit, Request request, Writing writing) {
+        edit.apply(writing, SearchRights.author(request, UserData.of(writing)));
+        return VectorClock.EMPTY;
     }
 
     private Command shardRow() {
@@ -167,23 +164,16 @@ record EditCommands(Node node, CommandGroup group) {
                         "ft._shard message",
                         Manner.SAVES,
                         "For nodes of other shards: runs this shard's part of an FT command.",
-                        inBackground(request ->
-                                new Outcome(
-                                        new Answer.Bulk(
-                                                SearchService.of(node)
-                                                        .answer(
-                                                                request.word(1),
-                                                                new SearchRights.ForOtherShards(
-                                                                        request,
-                                                                        node.shard()
-                                                                                .map(own ->
-                                                                                        own.map()
-                                                                                                .own()
-                                                                                                .name())
-                                                                                .orElse("")))),
-                                        VectorClock.EMPTY)),
+                        inBackground(this::answerShard),
                         new Fact.OtherKeys(
                                 _ -> List.of(new Access.KeyUse(Bytes.EMPTY, true, true, true))));
+    }
+
+    private Outcome answerShard(Request request) {
+        var shard = node.shard().map(own -> own.map().own().name()).orElse("");
+        var rights = new SearchRights.ForOtherShards(request, shard);
+        var reply = SearchService.of(node).answer(request.word(1), rights);
+        return new Outcome(new Answer.Bulk(reply), VectorClock.EMPTY);
     }
 
     /// Runs when all earlier requests of the client are answered. Later ones wait for it.
@@ -191,35 +181,28 @@ record EditCommands(Node node, CommandGroup group) {
         return ConnectionStep.of((connection, request) ->
                         connection
                                 .replyQueue()
-                                .whenAlone(() -> {
-                                    var outcome =
-                                            SearchService.inBackground(() -> action.apply(request))
-                                                    .exceptionally(failed ->
-                                                            new Outcome(
-                                                                    SearchReplies.failure(
-                                                                            Objects
-                                                                                    .requireNonNullElse(
-                                                                                            failed
-                                                                                                    .getCause(),
-                                                                                            failed)),
-                                                                    VectorClock.EMPTY));
-                                    var waiting =
-                                            new Pending.Waiting<Outcome>(
-                                                    connection.replyMode().protocol(),
-                                                    done -> {
-                                                        connection.session().wrote(done.wrote);
-                                                        connection
-                                                                .session()
-                                                                .saw(node.view().clock());
-                                                        return connection
-                                                                .replyQueue()
-                                                                .liftBarrier(done.reply);
-                                                    },
-                                                    connection::wake);
-                                    connection.replyQueue().addBarrier(waiting);
-                                    var _ = outcome.thenAccept(waiting);
-                                }))
+                                .whenAlone(() -> start(connection, () -> action.apply(request))))
                 .withData();
+    }
+
+    private void start(Connection connection, Supplier<Outcome> action) {
+        var outcome = SearchService.inBackground(action).exceptionally(EditCommands::failure);
+        var waiting =
+                new Pending.Waiting<Outcome>(
+                        connection.replyMode().protocol(),
+                        done -> {
+                            connection.session().wrote(done.wrote);
+                            connection.session().saw(node.view().clock());
+                            return connection.replyQueue().liftBarrier(done.reply);
+                        },
+                        connection::wake);
+        connection.replyQueue().addBarrier(waiting);
+        var _ = outcome.thenAccept(waiting);
+    }
+
+    private static Outcome failure(Throwable failed) {
+        var cause = Objects.requireNonNullElse(failed.getCause(), failed);
+        return new Outcome(SearchReplies.failure(cause), VectorClock.EMPTY);
     }
 
     private static IndexEdit edit(Kind kind, Request request, int from) {

@@ -194,7 +194,7 @@ public final class SearchService implements AutoCloseable {
 
     /// @return a clock that covers the edit at this shard
     public VectorClock edit(IndexEdit edit, SearchCaller caller, IndexEdit.Author author) {
-        try (var budget = new SearchBudget(results)) {
+        try (var budget = budget()) {
             return new IndexEdits(node, calls).everywhere(edit, caller, author, budget);
         }
     }
@@ -267,7 +267,7 @@ public final class SearchService implements AutoCloseable {
         if (!mayBeBrief(lookup)) {
             return null;
         }
-        try (var budget = new SearchBudget(results)) {
+        try (var budget = budget()) {
             var plan = lookup.plan(view.definition(lookup.index()), budget);
             if (!(plan instanceof Plan.Find(var request))
                     || request.selection().nearest() != null
@@ -419,7 +419,7 @@ public final class SearchService implements AutoCloseable {
             calls.await(clock);
         }
         try (var view = open(List.of(lookup));
-                var budget = new SearchBudget(results)) {
+                var budget = budget()) {
             var keys = rights.visibility(lookup.caller(), lookup.user().patterns(), view.view());
             var own = view.knows(lookup.index()) ? view.definition(lookup.index()) : null;
             if (own == null || own.hash() != read.definition()) {
