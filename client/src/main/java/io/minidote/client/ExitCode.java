@@ -1,7 +1,5 @@
 package io.minidote.client;
 
-import static java.util.stream.Collectors.toMap;
-
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -45,12 +43,10 @@ public enum ExitCode {
 
     /// The numbers and meanings, as `--help` lists them.
     public static Map<String, String> list() {
-        return Arrays.stream(values())
-                .collect(
-                        toMap(
-                                code -> " " + code.number,
-                                code -> code.meaning,
-                                (one, _) -> one,
-                                LinkedHashMap::new));
+        var meanings = new LinkedHashMap<String, String>();
+        for (var code : values()) {
+            meanings.put(" " + code.number, code.meaning);
+        }
+        return meanings;
     }
 }

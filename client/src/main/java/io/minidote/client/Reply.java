@@ -1,6 +1,8 @@
 package io.minidote.client;
 
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// A server's answer, in RESP2.
 public sealed interface Reply {
@@ -51,6 +53,16 @@ public sealed interface Reply {
     /// The texts of a list, such as the members of a set.
     default List<String> texts() {
         return many().stream().map(Reply::text).toList();
+    }
+
+    /// A list of names and values.
+    default Map<String, Reply> pairs() {
+        var pairs = new LinkedHashMap<String, Reply>();
+        var words = many();
+        for (var i = 0; i + 1 < words.size(); i += 2) {
+            pairs.put(words.get(i).text(), words.get(i + 1));
+        }
+        return pairs;
     }
 
     /// The server answered something else than its commands promise.

@@ -306,16 +306,14 @@ public final class Target {
                                     .flatMap(Address::configured)
                                     .filter(node -> node.listensAt(named.host(), named.port()))
                             : Optional.<ConfiguredNode>empty();
+            var other = fellow == null ? named : fellow;
             return List.of(
-                    fellow == null
-                            ? new Address(
-                                    named.host(), named.port(), named.user(), named.tls(), own)
-                            : new Address(
-                                    named.host(),
-                                    named.port(),
-                                    named.user().or(fellow::user),
-                                    named.tls() || fellow.tls(),
-                                    fellow.configured().or(() -> own)));
+                    new Address(
+                            named.host(),
+                            named.port(),
+                            named.user().or(other::user),
+                            named.tls() || other.tls(),
+                            other.configured().or(() -> own)));
         }
         if (settings != null) {
             return configured.stream().toList();
@@ -372,10 +370,7 @@ public final class Target {
         }
         if (password.isPresent()) {
             var reply = greet(address, connection, "AUTH", user.orElse("default"), password.get());
-            if (reply instanceof Reply.Failure(var error)) {
-                throw new CommandFailed(
-                        ExitCode.FAILED, "%s answered: %s".formatted(address, error));
-            }
+            demandSuccess(address, reply);
         }
     }
 
@@ -393,19 +388,21 @@ public final class Target {
         return reply;
     }
 
+    private static void demandSuccess(Address address, Reply reply) {
+        if (reply instanceof Reply.Failure(var error)) {
+            throw new CommandFailed(ExitCode.FAILED, "%s answered: %s".formatted(address, error));
+        }
+    }
+
     private static boolean needsPassword(Address address, RespConnection connection)
             throws IOException {
-        return greet(address, connection, "PING") instanceof Reply.Failure(var error)
-                && error.startsWith("NOAUTH");
+        return greet(address, connection, "PING").failsWith("NOAUTH");
     }
 
     private static String ask(Address address, RespConnection connection, List<String> request) {
         try {
             var reply = connection.call(request);
-            if (reply instanceof Reply.Failure(var error)) {
-                throw new CommandFailed(
-                        ExitCode.FAILED, "%s answered: %s".formatted(address, error));
-            }
+            demandSuccess(address, reply);
             return reply.text();
         } catch (IOException broken) {
             throw new CommandFailed(

@@ -24,9 +24,10 @@ final class IndexInfo {
     ///
     /// @throws Reply.UnexpectedReply if the reply lacks a part of the definition
     static List<String> definition(Reply info) {
-        var parts = pairs(info.many());
+        var parts = info.pairs();
         var words = new ArrayList<String>();
-        pairs(take(parts, "index_definition").many())
+        take(parts, "index_definition")
+                .pairs()
                 .forEach((name, value) -> {
                     switch (name) {
                         case "key_type" -> words.addAll(List.of("ON", value.text()));
@@ -85,14 +86,6 @@ final class IndexInfo {
     private static void addCounted(String name, List<String> values, List<String> words) {
         words.addAll(List.of(name, "" + values.size()));
         words.addAll(values);
-    }
-
-    private static Map<String, Reply> pairs(List<Reply> list) {
-        var pairs = new LinkedHashMap<String, Reply>();
-        for (var i = 0; i + 1 < list.size(); i += 2) {
-            pairs.put(list.get(i).text(), list.get(i + 1));
-        }
-        return pairs;
     }
 
     private static Reply take(Map<String, Reply> pairs, String name) {

@@ -2,7 +2,6 @@ package io.minidote.migration.move;
 
 import io.minidote.client.Reply;
 import io.minidote.state.MoveFact.Phase;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -10,12 +9,7 @@ import java.util.Map;
 record Fields(Map<String, Reply> values) {
 
     static Fields of(Reply reply) {
-        var values = new HashMap<String, Reply>();
-        var words = reply.many();
-        for (var i = 0; i + 1 < words.size(); i += 2) {
-            values.put(words.get(i).text(), words.get(i + 1));
-        }
-        return new Fields(values);
+        return new Fields(reply.pairs());
     }
 
     private Reply get(String name) {
