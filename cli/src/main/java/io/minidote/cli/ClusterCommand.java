@@ -171,16 +171,12 @@ final class ClusterCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         check("--nodes", nodes, MOST_NODES);
         if (shards != null && (shards < 1 || shards > MOST_NODES / nodes)) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--shards is %d, but must be 1 to %d with --nodes %d"
-                            .formatted(shards, MOST_NODES / nodes, nodes));
+            throw misuse(
+                    "--shards is %d, but must be 1 to %d with --nodes %d",
+                    shards, MOST_NODES / nodes, nodes);
         }
         if (roundTrip.compareTo(LONGEST_ROUND_TRIP) > 0) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--round-trip is %d ms, but must be at most 1 s"
-                            .formatted(roundTrip.toMillis()));
+            throw misuse("--round-trip is %d ms, but must be at most 1 s", roundTrip.toMillis());
         }
         checkSites();
         check("--redis-port", redisPort, MOST_PORT - allNodes() + 1);
@@ -247,14 +243,10 @@ final class ClusterCommand implements Callable<Integer> {
             return;
         }
         if (sites < 1 || sites > nodes) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "--sites is %d, but must be 1 to %d with --nodes %d"
-                            .formatted(sites, nodes, nodes));
+            throw misuse("--sites is %d, but must be 1 to %d with --nodes %d", sites, nodes, nodes);
         }
         if (tls && isSlow()) {
-            throw new ParameterException(
-                    spec.commandLine(),
+            throw misuse(
                     "--tls hides the site of a connection from the relays for --round-trip and"
                             + " --bandwidth; leave out --tls or --sites");
         }
@@ -416,13 +408,13 @@ final class ClusterCommand implements Callable<Integer> {
 
     private void check(String option, int value, int most) {
         if (value < 1 || value > most) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    option.equals("--nodes")
-                            ? "%s is %d, but must be 1 to %d".formatted(option, value, most)
-                            : "%s is %d, but must be 1 to %d with %d nodes"
-                                    .formatted(option, value, most, allNodes()));
+            var context = option.equals("--nodes") ? "" : " with " + allNodes() + " nodes";
+            throw misuse("%s is %d, but must be 1 to %d%s", option, value, most, context);
         }
+    }
+
+    private ParameterException misuse(String message, Object... values) {
+        return new ParameterException(spec.commandLine(), message.formatted(values));
     }
 
     /// Checks that the nodes could use their data directories, before anything is written. The log

@@ -29,7 +29,8 @@ public final class PortBlock implements AutoCloseable {
             var first = FIRST + SIZE * ThreadLocalRandom.current().nextInt(BLOCKS);
             try {
                 var block = new PortBlock(listen(first));
-                if (block.isFree()) {
+                // Other processes know nothing of blocks.
+                if (block.ports().stream().allMatch(PortBlock::isFree)) {
                     return block;
                 }
                 block.close();
@@ -48,16 +49,6 @@ public final class PortBlock implements AutoCloseable {
     public List<Integer> ports() {
         var first = claim.getLocalPort() + 1;
         return IntStream.range(first, first + SIZE - 1).boxed().toList();
-    }
-
-    /// Whether all of them are free of processes that know nothing of blocks.
-    private boolean isFree() {
-        for (var port : ports()) {
-            if (!isFree(port)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     static boolean isFree(int port) {

@@ -1,6 +1,5 @@
 package io.minidote.cli.demo;
 
-import io.minidote.client.RespConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -142,7 +141,7 @@ final class AcknowledgedSurvivesKill implements Finding {
                 connection.send("EXEC");
                 connection.flush();
                 if (underway.size() == AHEAD) {
-                    acknowledge(connection);
+                    Stage.receiveTransaction(connection, 2);
                     known.acknowledged.add(underway.remove());
                     known.count.incrementAndGet();
                 }
@@ -153,12 +152,5 @@ final class AcknowledgedSurvivesKill implements Finding {
             }
             return true;
         }
-    }
-
-    private static void acknowledge(RespConnection connection) throws IOException {
-        for (var j = 0; j < 3; j++) {
-            Stage.ok(connection.receive());
-        }
-        Stage.ok(connection.receive()).many().forEach(Stage::ok);
     }
 }

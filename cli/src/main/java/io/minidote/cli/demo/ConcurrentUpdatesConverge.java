@@ -1,6 +1,7 @@
 package io.minidote.cli.demo;
 
 import io.minidote.client.Reply;
+import io.minidote.client.RespConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,20 +43,20 @@ final class ConcurrentUpdatesConverge implements Finding {
                 members.add(member(stage, i, round));
             }
         }
-        stage.demandEverywhere("the counter", one(new Reply.Number(total)), COUNTER);
-        stage.demandEverywhere("the set", one(texts(members)), SET);
+        stage.demandEverywhere("the counter", Stage.value(total), COUNTER);
+        stage.demandEverywhere("the set", Stage.value(members), SET);
 
         apart(stage);
         stage.awaitEqualClocks();
         // 10 + 20 + 30 were added while all links were cut.
-        stage.demandEverywhere("the counter", one(new Reply.Number(total + 60)), COUNTER);
+        stage.demandEverywhere("the counter", Stage.value(total + 60), COUNTER);
         members.add("milk"); // the add at the second replica wins
         members.remove(member(stage, 0, 0)); // removed by two replicas, added again by none
-        stage.demandEverywhere("the set", one(texts(members)), SET);
+        stage.demandEverywhere("the set", Stage.value(members), SET);
         var titles = IntStream.range(0, stage.size()).mapToObj(i -> "title of " + stage.name(i));
         stage.demandEverywhere(
-                "the register", one(texts(new TreeSet<>(titles.toList()))), REGISTER);
-        stage.demandEverywhere("the flag", one(new Reply.Number(1)), FLAG);
+                "the register", Stage.value(new TreeSet<>(titles.toList())), REGISTER);
+        stage.demandEverywhere("the flag", Stage.value(1), FLAG);
         var count = new Reply.Text(Integer.toString(stage.size()));
         stage.demandEverywhere("the document's count", count, "JSON.GET", ORDER, ".count");
         for (var i = 0; i < stage.size(); i++) {
@@ -95,9 +96,9 @@ final class ConcurrentUpdatesConverge implements Finding {
     /// Makes conflicting updates at all replicas. The links are repaired only after all of them.
     private static void apart(Stage stage) throws IOException, InterruptedException {
         try (var first = stage.connect(0)) {
-            Stage.ok(first.call(update("set_aw", "cart", "add", "milk")));
-            Stage.ok(first.call(update("flag_ew", "open", "enable")));
-            Stage.ok(first.call(update("register_mv", "title", "assign", "no title")));
+            apply(first, "set_aw", "cart", "add", "milk");
+            apply(first, "flag_ew", "open", "enable");
+            apply(first, "register_mv", "title", "assign", "no title");
         }
         stage.awaitEqualClocks();
         for (var i = 0; i < stage.size(); i++) {
@@ -105,15 +106,14 @@ final class ConcurrentUpdatesConverge implements Finding {
         }
         for (var i = 0; i < stage.size(); i++) {
             try (var connection = stage.connect(i)) {
-                Stage.ok(
-                        connection.call(
-                                update(
-                                        "counter_pn",
-                                        "visits",
-                                        "increment",
-                                        Integer.toString(10 * (i + 1)))));
+                apply(
+                        connection,
+                        "counter_pn",
+                        "visits",
+                        "increment",
+                        Integer.toString(10 * (i + 1)));
                 var title = "title of " + stage.name(i);
-                Stage.ok(connection.call(update("register_mv", "title", "assign", title)));
+                apply(connection, "register_mv", "title", "assign", title);
                 // Each creates the document unless it exists, and adds an item to it.
                 Stage.ok(
                         connection.call(
@@ -124,20 +124,16 @@ final class ConcurrentUpdatesConverge implements Finding {
                 Stage.ok(connection.call("JSON.NUMINCRBY", ORDER, "$.count", "1"));
                 // One replica adds and enables again, while all others remove and disable.
                 var again = i == 1;
-                Stage.ok(
-                        connection.call(
-                                update("set_aw", "cart", again ? "add" : "remove", "milk")));
-                Stage.ok(connection.call(update("flag_ew", "open", again ? "enable" : "disable")));
+                apply(connection, "set_aw", "cart", again ? "add" : "remove", "milk");
+                apply(connection, "flag_ew", "open", again ? "enable" : "disable");
                 if (!again) {
-                    Stage.ok(
-                            connection.call(
-                                    update("set_aw", "cart", "remove", member(stage, 0, 0))));
+                    apply(connection, "set_aw", "cart", "remove", member(stage, 0, 0));
                 }
             }
             stage.demandAt(
                     i,
                     "the register, while cut off,",
-                    one(texts(List.of("title of " + stage.name(i)))),
+                    Stage.value(List.of("title of " + stage.name(i))),
                     REGISTER);
         }
         stage.healAll();
@@ -147,21 +143,14 @@ final class ConcurrentUpdatesConverge implements Finding {
         return "%s:%d".formatted(stage.name(index), round);
     }
 
-    private static List<String> update(
-            String type, String key, String operation, String... arguments) {
-        var words = new ArrayList<String>();
-        words.addAll(List.of("MINIDOTE.UPDATE", "demo", type, key, operation));
-        words.addAll(List.of(arguments));
+    private static void apply(RespConnection connection, String... change) throws IOException {
+        Stage.ok(connection.call(update(change)));
+    }
+
+    /// @param change type, key, operation and its arguments
+    private static List<String> update(String... change) {
+        var words = new ArrayList<>(List.of("MINIDOTE.UPDATE", "demo"));
+        words.addAll(List.of(change));
         return words;
-    }
-
-    private static Reply one(Reply reply) {
-        return new Reply.Many(List.of(reply));
-    }
-
-    private static Reply texts(Iterable<String> texts) {
-        var replies = new ArrayList<Reply>();
-        texts.forEach(text -> replies.add(new Reply.Text(text)));
-        return new Reply.Many(replies);
     }
 }

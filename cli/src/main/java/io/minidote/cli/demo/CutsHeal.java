@@ -1,6 +1,5 @@
 package io.minidote.cli.demo;
 
-import io.minidote.client.Reply;
 import io.minidote.clock.CausalOrder;
 import java.io.IOException;
 import java.time.Duration;
@@ -18,6 +17,8 @@ record CutsHeal(int updates) implements Finding {
 
     /// The number of sets over which the elements are distributed.
     private static final int SETS = 64;
+
+    private static final String[] TOTAL = {"MINIDOTE.READ", "cuts", "counter_pn", "total"};
 
     @Override
     public String claim() {
@@ -37,22 +38,14 @@ record CutsHeal(int updates) implements Finding {
                 "the order of the clocks on both sides of the cut",
                 CausalOrder.CONCURRENT,
                 stage.clock(0).compare(stage.clock(cutOff)));
-        stage.demandAt(
-                cutOff,
-                "the counter, while cut off,",
-                total(1),
-                "MINIDOTE.READ",
-                "cuts",
-                "counter_pn",
-                "total");
+        stage.demandAt(cutOff, "the counter, while cut off,", Stage.value(updates), TOTAL);
 
         var healed = Instant.now();
         stage.heal(cutOff);
         stage.awaitEqualClocks();
         var healing = Duration.between(healed, Instant.now());
 
-        stage.demandEverywhere(
-                "the counter", total(2), "MINIDOTE.READ", "cuts", "counter_pn", "total");
+        stage.demandEverywhere("the counter", Stage.value(2L * updates), TOTAL);
         for (var i = 0; i < stage.size(); i++) {
             DoesNotHold.unlessEqual(
                     "the number of elements in all sets at " + stage.name(i),
@@ -62,10 +55,6 @@ record CutsHeal(int updates) implements Finding {
         var buckets = stage.demandEqualDigests();
         return "%,d updates on each side in %s, healed in %s; clocks and the digests of %d buckets are equal"
                 .formatted(updates, Times.of(writing), Times.of(healing), buckets);
-    }
-
-    private Reply total(int sides) {
-        return new Reply.Many(List.of(new Reply.Number((long) updates * sides)));
     }
 
     private boolean write(Stage stage, int index, String side) throws IOException {
@@ -89,10 +78,7 @@ record CutsHeal(int updates) implements Finding {
                     }
                 }
                 if (i >= AHEAD) {
-                    for (var j = 0; j < 3; j++) {
-                        Stage.ok(connection.receive());
-                    }
-                    Stage.ok(connection.receive()).many().forEach(Stage::ok);
+                    Stage.receiveTransaction(connection, 2);
                 }
             }
         }

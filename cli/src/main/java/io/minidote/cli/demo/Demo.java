@@ -67,7 +67,7 @@ public final class Demo {
             say(
                     "%d replicas serve after %s: %s",
                     REPLICAS,
-                    Times.of(Duration.between(began, Instant.now())),
+                    since(began),
                     String.join(
                             ", ",
                             places.stream()
@@ -93,9 +93,7 @@ public final class Demo {
                     return false;
                 }
             }
-            say(
-                    "all %d held, in %s",
-                    findings.size(), Times.of(Duration.between(began, Instant.now())));
+            say("all %d held, in %s", findings.size(), since(began));
             return true;
         }
     }

@@ -2,7 +2,6 @@ package io.minidote.cli.demo;
 
 import io.minidote.client.Reply;
 import java.io.IOException;
-import java.util.List;
 
 /// A dead member is forgotten, so that the others no longer wait for it. Then it returns after all,
 /// and brings back the updates that only it had.
@@ -41,7 +40,7 @@ final class ForgottenComeBack implements Finding {
             Stage.await(
                     "%s has forgotten %s".formatted(stage.name(i), old),
                     () -> stage.hasForgotten(i, old));
-            stage.demandAt(i, "the counter, without the lost updates,", counted(1), COUNT);
+            stage.demandAt(i, "the counter, without the lost updates,", Stage.value(TIMES), COUNT);
         }
 
         stage.cluster().restart(gone).awaitServing(Stage.PATIENCE);
@@ -49,13 +48,14 @@ final class ForgottenComeBack implements Finding {
                 "the updates that only %s had are visible".formatted(old),
                 () -> {
                     try (var connection = stage.connect(0)) {
-                        return connection.call(COUNT).equals(counted(2));
+                        return connection.call(COUNT).equals(Stage.value(2 * TIMES));
                     }
                 });
         var fresh = stage.replica(gone);
         DoesNotHold.unless(!fresh.equals(old), "%s is still the replica %s", stage.name(gone), old);
         stage.awaitEqualClocks();
-        stage.demandEverywhere("the counter, with the recovered updates,", counted(2), COUNT);
+        stage.demandEverywhere(
+                "the counter, with the recovered updates,", Stage.value(2 * TIMES), COUNT);
         stage.demandEqualDigests();
         return "%s was forgotten once it was unreachable (%,d refusals before), returned as %s, and its %d updates count after all"
                 .formatted(old, refusals, fresh, TIMES);
@@ -79,20 +79,7 @@ final class ForgottenComeBack implements Finding {
 
     private static void count(Stage stage, int index) throws IOException {
         try (var connection = stage.connect(index)) {
-            for (var i = 0; i < TIMES; i++) {
-                Stage.ok(
-                        connection.call(
-                                "MINIDOTE.UPDATE",
-                                "gone",
-                                "counter_pn",
-                                "count",
-                                "increment",
-                                "1"));
-            }
+            Stage.count(connection, "gone", TIMES);
         }
-    }
-
-    private static Reply counted(int times) {
-        return new Reply.Many(List.of(new Reply.Number((long) times * TIMES)));
     }
 }

@@ -19,9 +19,7 @@ record LocksHaveOneHolder() implements Finding {
 
     @Override
     public String show(Stage stage) throws Exception {
-        try (var admin = stage.connect(0)) {
-            Stage.ok(admin.call("MINIDOTE.ADMIN", "strong", "add", "lock:*"));
-        }
+        stage.call(0, "MINIDOTE.ADMIN", "strong", "add", "lock:*");
         var rivals = new ArrayList<Callable<List<Integer>>>();
         for (var i = 0; i < stage.size(); i++) {
             var index = i;

@@ -1,6 +1,5 @@
 package io.minidote.cli.demo;
 
-import io.minidote.client.Reply;
 import io.minidote.local.Folders;
 import java.io.IOException;
 import java.util.List;
@@ -52,31 +51,13 @@ final class NamesAreUsedAgain implements Finding {
 
     private static void count(Stage stage, String who) throws IOException {
         try (var connection = stage.connect(VICTIM)) {
-            for (var i = 0; i < TIMES; i++) {
-                Stage.ok(
-                        connection.call(
-                                "MINIDOTE.UPDATE",
-                                "names",
-                                "counter_pn",
-                                "count",
-                                "increment",
-                                "1"));
-            }
+            Stage.count(connection, "names", TIMES);
             Stage.ok(connection.call("MINIDOTE.UPDATE", "names", "set_aw", "who", "add", who));
         }
     }
 
     private static void demand(Stage stage) throws IOException {
-        stage.demandEverywhere(
-                "the counter", new Reply.Many(List.of(new Reply.Number(2 * TIMES))), COUNT);
-        stage.demandEverywhere(
-                "the set",
-                new Reply.Many(
-                        List.of(
-                                new Reply.Many(
-                                        List.of(
-                                                new Reply.Text("the new one"),
-                                                new Reply.Text("the old one"))))),
-                SET);
+        stage.demandEverywhere("the counter", Stage.value(2 * TIMES), COUNT);
+        stage.demandEverywhere("the set", Stage.value(List.of("the new one", "the old one")), SET);
     }
 }

@@ -29,9 +29,7 @@ final class NodesJoin implements Finding {
     @Override
     public String show(Stage stage) throws Exception {
         var before = stage.size();
-        try (var connection = stage.connect(0)) {
-            Stage.ok(connection.call("SET", "welcome", "you have everything"));
-        }
+        stage.call(0, "SET", "welcome", "you have everything");
         var clock = stage.awaitEqualClocks();
         var written = new ConcurrentSkipListSet<String>();
         var over = new AtomicBoolean();
@@ -57,9 +55,7 @@ final class NodesJoin implements Finding {
         var took = Together.run(tasks).getLast();
         var joined = stage.size() - 1;
         stage.demandHas(joined, clock);
-        try (var connection = stage.connect(joined)) {
-            Stage.ok(connection.call("SET", "welcome", "thank you"));
-        }
+        stage.call(joined, "SET", "welcome", "thank you");
         stage.awaitEqualClocks();
         stage.demandEverywhere("its own updates", new Reply.Text("thank you"), "GET", "welcome");
         for (var i = 0; i < stage.size(); i++) {
@@ -90,12 +86,8 @@ final class NodesJoin implements Finding {
     }
 
     private static void demandAll(Stage stage, int index, Set<String> written) throws IOException {
-        try (var connection = stage.connect(index)) {
-            var found = Stage.ok(connection.call(ELEMENTS)).many().getFirst().texts();
-            DoesNotHold.unlessEqual(
-                    "the set at " + stage.name(index),
-                    new TreeSet<>(written),
-                    new TreeSet<>(found));
-        }
+        var found = stage.call(index, ELEMENTS).many().getFirst().texts();
+        DoesNotHold.unlessEqual(
+                "the set at " + stage.name(index), new TreeSet<>(written), new TreeSet<>(found));
     }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -62,6 +63,13 @@ final class Stage {
         return node(index).connect();
     }
 
+    /// Sends one request that must succeed, on a connection of its own.
+    Reply call(int index, String... words) throws IOException {
+        try (var connection = connect(index)) {
+            return ok(connection.call(words));
+        }
+    }
+
     /// Cuts all links of a node to the others.
     void cutOff(int index) throws IOException {
         tell(index, "cut");
@@ -76,9 +84,7 @@ final class Stage {
     /// cut.
     void healAll() throws IOException {
         for (var i = 0; i < size(); i++) {
-            try (var connection = connect(i)) {
-                ok(connection.call("MINIDOTE.ADMIN", "heal", "all", "--timeout", "0s"));
-            }
+            call(i, "MINIDOTE.ADMIN", "heal", "all", "--timeout", "0s");
         }
     }
 
@@ -224,20 +230,16 @@ final class Stage {
     private List<Digests> digests(VectorClock stable) throws IOException {
         var all = new ArrayList<Digests>();
         for (var i = 0; i < size(); i++) {
-            try (var connection = connect(i)) {
-                var lines =
-                        ok(connection.call("MINIDOTE.ADMIN", "digest", ClockText.print(stable)))
-                                .text()
-                                .lines()
-                                .toList();
-                all.add(
-                        new Digests(
-                                clock(word(lines, "clock ")),
-                                clock(word(lines, "stable ")),
-                                lines.stream()
-                                        .filter(line -> line.startsWith("bucket "))
-                                        .toList()));
-            }
+            var lines =
+                    call(i, "MINIDOTE.ADMIN", "digest", ClockText.print(stable))
+                            .text()
+                            .lines()
+                            .toList();
+            all.add(
+                    new Digests(
+                            clock(word(lines, "clock ")),
+                            clock(word(lines, "stable ")),
+                            lines.stream().filter(line -> line.startsWith("bucket ")).toList()));
         }
         return all;
     }
@@ -283,6 +285,32 @@ final class Stage {
             throw new DoesNotHold("a node refused a valid request: " + error);
         }
         return reply;
+    }
+
+    /// Takes the replies to MULTI, to this number of commands, and to EXEC.
+    static void receiveTransaction(RespConnection connection, int commands) throws IOException {
+        for (var i = 0; i <= commands; i++) {
+            ok(connection.receive());
+        }
+        ok(connection.receive()).many().forEach(Stage::ok);
+    }
+
+    /// Adds 1 to the counter `count` of a bucket, several times.
+    static void count(RespConnection connection, String bucket, int times) throws IOException {
+        for (var i = 0; i < times; i++) {
+            ok(connection.call("MINIDOTE.UPDATE", bucket, "counter_pn", "count", "increment", "1"));
+        }
+    }
+
+    /// The reply to MINIDOTE.READ of one counter or flag.
+    static Reply value(long number) {
+        return new Reply.Many(List.of(new Reply.Number(number)));
+    }
+
+    /// The same for a set or register.
+    static Reply value(Collection<String> texts) {
+        return new Reply.Many(
+                List.of(new Reply.Many(texts.stream().<Reply>map(Reply.Text::new).toList())));
     }
 
     /// The refusals of a new node before it served, and the time until then.

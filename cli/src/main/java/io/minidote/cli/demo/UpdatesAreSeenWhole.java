@@ -86,7 +86,7 @@ final class UpdatesAreSeenWhole implements Finding {
                     send(connection, name, i);
                 }
                 if (i >= AHEAD) {
-                    receive(connection);
+                    Stage.receiveTransaction(connection, 6);
                 }
             }
         }
@@ -106,13 +106,6 @@ final class UpdatesAreSeenWhole implements Finding {
         }
         connection.send("EXEC");
         connection.flush();
-    }
-
-    private static void receive(RespConnection connection) throws IOException {
-        for (var i = 0; i < 7; i++) {
-            Stage.ok(connection.receive());
-        }
-        Stage.ok(connection.receive()).many().forEach(Stage::ok);
     }
 
     private static Seen watch(Stage stage, int index, AtomicBoolean over) throws IOException {

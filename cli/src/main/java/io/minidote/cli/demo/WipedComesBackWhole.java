@@ -16,9 +16,7 @@ final class WipedComesBackWhole implements Finding {
 
     @Override
     public String show(Stage stage) throws Exception {
-        try (var connection = stage.connect(VICTIM)) {
-            Stage.ok(connection.call("SET", "last words", "remember me"));
-        }
+        stage.call(VICTIM, "SET", "last words", "remember me");
         var clock = stage.awaitEqualClocks();
         var before = stage.replica(VICTIM);
         stage.node(VICTIM).kill();
@@ -35,9 +33,7 @@ final class WipedComesBackWhole implements Finding {
         stage.demandHas(VICTIM, clock);
         stage.awaitEqualClocks();
         stage.demandEqualDigests();
-        try (var connection = stage.connect(VICTIM)) {
-            Stage.ok(connection.call("SET", "last words", "and now"));
-        }
+        stage.call(VICTIM, "SET", "last words", "and now");
         stage.awaitEqualClocks();
         stage.demandEverywhere(
                 "the write of the new replica", new Reply.Text("and now"), "GET", "last words");
