@@ -109,7 +109,7 @@ public final class Bits {
                     // Read first: the updated string inherits the bytes that the read has built.
                     var old = Answer.flag(at(before.bytes(), offset.getAsLong()));
                     var edit = new Edit.SetBit(offset.getAsLong(), bit.getAsLong() == 1);
-                    return RedisType.update(writing, key, edit).then(old);
+                    return RedisType.update(writing, key, edit, old);
                 });
     }
 
@@ -316,7 +316,7 @@ public final class Bits {
                 combined.length() == 0
                         ? KeySpace.clear(writing, key.bucket(), key.key())
                         : Strings.assign(writing, key, combined);
-        return done.then(Answer.number(combined.length()));
+        return Answer.after(done, Answer.number(combined.length()));
     }
 
     /// The result is as long as the longest source; shorter ones are extended by zeros.

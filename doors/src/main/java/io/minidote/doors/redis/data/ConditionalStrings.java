@@ -99,9 +99,8 @@ public final class ConditionalStrings {
     }
 
     private static Answer delete(Writing writing, Request request) {
-        return request.deleting()
-                .delete(writing, request.bucket(), request.word(1))
-                .then(Answer.ONE);
+        return Answer.after(
+                request.deleting().delete(writing, request.bucket(), request.word(1)), Answer.ONE);
     }
 
     private static Answer setAll(Writing writing, Request request) {

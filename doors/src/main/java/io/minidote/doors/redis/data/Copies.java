@@ -85,9 +85,8 @@ public final class Copies {
         if (replace(writing, request, from, bucket, to) instanceof Answer.Failure failure) {
             return failure;
         }
-        return request.deleting()
-                .delete(writing, bucket, from)
-                .then(onlyNew ? Answer.ONE : Answer.OK);
+        return Answer.after(
+                request.deleting().delete(writing, bucket, from), onlyNew ? Answer.ONE : Answer.OK);
     }
 
     private static Answer copy(Writing writing, Request request) {
@@ -116,7 +115,7 @@ public final class Copies {
                 || !replacing && !writing.types(target, to).isEmpty()) {
             return Answer.ZERO;
         }
-        return replace(writing, request, from, target, to).then(Answer.ONE);
+        return Answer.after(replace(writing, request, from, target, to), Answer.ONE);
     }
 
     /// Replaces the content of a key by that of another key. Returns OK or the reason for a

@@ -223,7 +223,7 @@ public final class FieldLifetimes {
                 isOver
                         ? remove(writing, request, key, field)
                         : give(writing, key, field, new Life.Until(millis));
-        return done.then(isOver ? DELETED : Answer.ONE);
+        return Answer.after(done, isOver ? DELETED : Answer.ONE);
     }
 
     private static Answer persist(Writing writing, Request request) {
@@ -242,7 +242,7 @@ public final class FieldLifetimes {
         if (due(hash, field).isEmpty()) {
             return NO_LIFE;
         }
-        return give(writing, key, field, Life.ENDLESS).then(Answer.ONE);
+        return Answer.after(give(writing, key, field, Life.ENDLESS), Answer.ONE);
     }
 
     // --- HTTL and its variants

@@ -205,7 +205,7 @@ public final class Hashes {
             Bytes value,
             Answer done) {
         var change = field(name).change(new StringValue.Operation.Assign(value));
-        return RedisType.update(writing, key, new Operation.Update(change)).then(done);
+        return RedisType.update(writing, key, new Operation.Update(change), done);
     }
 
     /// @param answer makes the reply from the number of new fields
@@ -320,7 +320,7 @@ public final class Hashes {
                     var update =
                             new Operation.Update(
                                     field.change(Strings.addition(string, n.getAsLong())));
-                    return RedisType.update(writing, key, update).then(Answer.number(after));
+                    return RedisType.update(writing, key, update, Answer.number(after));
                 });
     }
 

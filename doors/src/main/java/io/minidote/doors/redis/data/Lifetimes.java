@@ -272,7 +272,7 @@ public final class Lifetimes {
                 millis <= writing.expiredUpTo()
                         ? request.deleting().delete(writing, bucket, key)
                         : give(writing, bucket, key, new Life.Until(millis));
-        return given.then(Answer.ONE);
+        return Answer.after(given, Answer.ONE);
     }
 
     /// A key without an expiry counts as one with an infinite time to live.
@@ -299,7 +299,7 @@ public final class Lifetimes {
                 || due(ReadContext.of(writing), bucket, key).isEmpty()) {
             return Answer.ZERO;
         }
-        return give(writing, bucket, key, Life.ENDLESS).then(Answer.ONE);
+        return Answer.after(give(writing, bucket, key, Life.ENDLESS), Answer.ONE);
     }
 
     // --- TTL and its variants

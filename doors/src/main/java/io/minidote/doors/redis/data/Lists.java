@@ -205,12 +205,12 @@ public final class Lists {
             List<Bytes> elements,
             Answer done) {
         return RedisType.update(
-                        writing,
-                        key,
-                        end == End.LEFT
-                                ? Operation.Insert.elements(0, elements.reversed())
-                                : Operation.Insert.elements(-1, elements))
-                .then(done);
+                writing,
+                key,
+                end == End.LEFT
+                        ? Operation.Insert.elements(0, elements.reversed())
+                        : Operation.Insert.elements(-1, elements),
+                done);
     }
 
     static List<Bytes> slice(Sequence list, long from, long to) {
@@ -315,7 +315,7 @@ public final class Lists {
                     var delete =
                             new Operation.DeleteEach(
                                     ranges(end == End.LEFT ? found : found.reversed()));
-                    return RedisType.update(writing, key, delete).then(Answer.number(found.size()));
+                    return RedisType.update(writing, key, delete, Answer.number(found.size()));
                 });
     }
 

@@ -83,7 +83,7 @@ public final class Moves {
         var content = content(writing, from, key);
         return KeySpace.clear(writing, from, key) instanceof Answer.Failure failure
                 ? failure
-                : put(writing, to, content).then(Answer.ONE);
+                : Answer.after(put(writing, to, content), Answer.ONE);
     }
 
     private static Answer swap(Writing writing, Request request) {

@@ -86,8 +86,7 @@ public final class Pops {
             long count,
             Answer done) {
         return RedisType.update(
-                        writing, key, new Operation.Delete(end == End.LEFT ? 0 : -count, count))
-                .then(done);
+                writing, key, new Operation.Delete(end == End.LEFT ? 0 : -count, count), done);
     }
 
     /// LMPOP and the blocking pops.

@@ -115,8 +115,10 @@ public final class SetAlgebra {
             return failure;
         }
         return RedisType.update(
-                        writing, Sets.KIND.key(request, 1), new AddWinsSet.Operation.Add(members))
-                .then(Answer.number(members.size()));
+                writing,
+                Sets.KIND.key(request, 1),
+                new AddWinsSet.Operation.Add(members),
+                Answer.number(members.size()));
     }
 
     /// SINTERCARD.

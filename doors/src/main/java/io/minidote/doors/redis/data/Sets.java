@@ -207,8 +207,8 @@ public final class Sets {
         var removed = RedisType.update(writing, KIND.key(request, 1), new Operation.Remove(member));
         return removed instanceof Answer.Failure
                 ? removed
-                : RedisType.update(writing, KIND.key(request, 2), new Operation.Add(member))
-                        .then(Answer.ONE);
+                : RedisType.update(
+                        writing, KIND.key(request, 2), new Operation.Add(member), Answer.ONE);
     }
 
     private static Answer sorted(AddWinsSet set) {

@@ -211,14 +211,12 @@ public final class Sorting {
         return values.isEmpty()
                 ? Answer.ZERO
                 : RedisType.update(
-                                writing,
-                                new Key<>(request.bucket(), target, Sequence.TYPE),
-                                Sequence.Operation.Insert.elements(
-                                        0,
-                                        values.stream()
-                                                .map(value -> value.orElse(Bytes.EMPTY))
-                                                .toList()))
-                        .then(Answer.number(values.size()));
+                        writing,
+                        new Key<>(request.bucket(), target, Sequence.TYPE),
+                        Sequence.Operation.Insert.elements(
+                                0,
+                                values.stream().map(value -> value.orElse(Bytes.EMPTY)).toList()),
+                        Answer.number(values.size()));
     }
 
     private sealed interface Sorted {

@@ -205,8 +205,9 @@ public final class Strings {
                 : !condition.holds(writing.read(KIND.key(request, 1)))) {
             return before;
         }
-        return assign(writing, KIND.key(request, 1), types, request.word(2), life)
-                .then(options.getting() ? before : Answer.OK);
+        return Answer.after(
+                assign(writing, KIND.key(request, 1), types, request.word(2), life),
+                options.getting() ? before : Answer.OK);
     }
 
     /// SETEX and PSETEX.
@@ -276,8 +277,9 @@ public final class Strings {
                     if (life instanceof Life.Endless && endless) {
                         return new Answer.Value(string);
                     }
-                    return Lifetimes.give(writing, key.bucket(), key.key(), life)
-                            .then(new Answer.Value(string));
+                    return Answer.after(
+                            Lifetimes.give(writing, key.bucket(), key.key(), life),
+                            new Answer.Value(string));
                 });
     }
 
@@ -286,18 +288,17 @@ public final class Strings {
             return Answer.ZERO;
         }
         return RedisType.update(
-                        writing, KIND.key(request, 1), new Operation.Assign(request.word(2)))
-                .then(Answer.ONE);
+                writing, KIND.key(request, 1), new Operation.Assign(request.word(2)), Answer.ONE);
     }
 
     private static Answer getAndSet(Writing writing, Request request, StringValue before) {
-        return assign(writing, KIND.key(request, 1), request.word(2))
-                .then(new Answer.Value(before));
+        return Answer.after(
+                assign(writing, KIND.key(request, 1), request.word(2)), new Answer.Value(before));
     }
 
     private static Answer getAndDelete(Writing writing, Request request, StringValue before) {
         var deleted = request.deleting().delete(writing, request.bucket(), request.word(1));
-        return deleted.then(new Answer.Value(before));
+        return Answer.after(deleted, new Answer.Value(before));
     }
 
     private static Answer setAll(Writing writing, Request request) {
@@ -323,7 +324,7 @@ public final class Strings {
                 return Answer.ZERO;
             }
         }
-        return setAll(writing, request).then(Answer.ONE);
+        return Answer.after(setAll(writing, request), Answer.ONE);
     }
 
     private static Answer incrementBy(Writing writing, Request request) {

@@ -169,9 +169,9 @@ public sealed interface Answer {
 
     record Truth(boolean value) implements Answer {}
 
-    /// The result of a step that may fail: this if it is an error, or else `done`.
-    default Answer then(Answer done) {
-        return this instanceof Failure ? this : done;
+    /// The error of a step if it has failed, or else `done`.
+    static Answer after(Answer step, Answer done) {
+        return step instanceof Failure ? step : done;
     }
 
     static Answer error(String why) {

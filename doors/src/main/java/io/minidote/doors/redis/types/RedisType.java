@@ -149,6 +149,12 @@ public abstract class RedisType<S extends Crdt<S, O, E>, O, E> {
                 : Answer.OK;
     }
 
+    /// The same with another reply than OK.
+    public static <S extends Crdt<S, O, E>, O, E> Answer update(
+            Writing writing, Key<S, O, E> key, O operation, Answer done) {
+        return Answer.after(update(writing, key, operation), done);
+    }
+
     /// The same for a reply that depends on the update.
     public static <S extends Crdt<S, O, E>, O, E> Answer update(
             Writing writing, Key<S, O, E> key, O operation, Supplier<Answer> then) {

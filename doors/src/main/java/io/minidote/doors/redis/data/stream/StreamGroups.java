@@ -139,8 +139,9 @@ public final class StreamGroups {
                                 .orElseGet(() -> noSuchGroup(request.word(2), name)));
     }
 
-    private static Answer update(Writing writing, Request request, StreamOperation operation) {
-        return RedisType.update(writing, Streams.KIND.key(request, 2), operation);
+    private static Answer update(
+            Writing writing, Request request, StreamOperation operation, Answer done) {
+        return RedisType.update(writing, Streams.KIND.key(request, 2), operation, done);
     }
 
     /// Parses the options after an id.
@@ -192,7 +193,10 @@ public final class StreamGroups {
             return failure;
         }
         return update(
-                writing, request, new StreamOperation.CreateGroup(request.word(3), after.get()));
+                writing,
+                request,
+                new StreamOperation.CreateGroup(request.word(3), after.get()),
+                Answer.OK);
     }
 
     private static Answer move(Writing writing, Request request) {
@@ -208,7 +212,7 @@ public final class StreamGroups {
                         OptionReader.end(request.word(4)) // only SETID accepts `-` and `+`
                                 .or(() -> place(stream, request.word(4)))
                                 .map(after -> new StreamOperation.MoveGroup(request.word(3), after))
-                                .map(move -> update(writing, request, move))
+                                .map(move -> update(writing, request, move, Answer.OK))
                                 .orElse(OptionReader.INVALID_ID));
     }
 
@@ -218,8 +222,11 @@ public final class StreamGroups {
                 request,
                 (stream, group) ->
                         stream.hasGroup(group)
-                                ? update(writing, request, new StreamOperation.DestroyGroup(group))
-                                        .then(Answer.ONE)
+                                ? update(
+                                        writing,
+                                        request,
+                                        new StreamOperation.DestroyGroup(group),
+                                        Answer.ONE)
                                 : Answer.ZERO);
     }
 
@@ -232,7 +239,7 @@ public final class StreamGroups {
                 (_, group) ->
                         group.has(name)
                                 ? Answer.ZERO
-                                : update(writing, request, create).then(Answer.ONE));
+                                : update(writing, request, create, Answer.ONE));
     }
 
     private static Answer deleteConsumer(Writing writing, Request request) {
@@ -244,7 +251,7 @@ public final class StreamGroups {
                 (_, group) -> {
                     var pending = Answer.number(group.countOwned(name));
                     return group.has(name)
-                            ? update(writing, request, delete).then(pending)
+                            ? update(writing, request, delete, pending)
                             : Answer.ZERO;
                 });
     }
@@ -272,7 +279,7 @@ public final class StreamGroups {
                         return options.failure().orElse(Answer.ZERO);
                     }
                     var all = new StreamOperation.Acknowledge(request.word(2), List.copyOf(ids));
-                    return RedisType.update(writing, key, all).then(Answer.number(ids.size()));
+                    return RedisType.update(writing, key, all, Answer.number(ids.size()));
                 });
     }
 

@@ -412,7 +412,7 @@ public final class StreamReads {
         var stream = writing.read(consumer.stream());
         var due = stream.due(stream.group(asked.group()).orElseThrow(), most);
         if (due.isEmpty() && answers.isEmpty()) {
-            return polls ? consumer.poll(writing).then(Answer.NO_ARRAY) : Answer.NO_ARRAY;
+            return polls ? Answer.after(consumer.poll(writing), Answer.NO_ARRAY) : Answer.NO_ARRAY;
         }
         var done = consumer.deliver(writing, most, asked.keeps());
         if (claims) {

@@ -153,8 +153,8 @@ final class SortedSetAdds {
             return Answer.ZERO;
         }
         var count = options.contains(Option.CH) ? added + changed : added;
-        return RedisType.update(writing, key, addition(writing, options, scores))
-                .then(Answer.number(count));
+        return RedisType.update(
+                writing, key, addition(writing, options, scores), Answer.number(count));
     }
 
     /// A condition such as GT also applies against concurrent scores.

@@ -169,7 +169,7 @@ final class SortedSetRanges {
                     }
                     var removal = removal(set, (int) range.from(), (int) range.to());
                     var count = Answer.number(range.to() - range.from());
-                    return RedisType.update(writing, key, removal).then(count);
+                    return RedisType.update(writing, key, removal, count);
                 });
     }
 

@@ -370,8 +370,11 @@ public final class SortedSets {
         var scores = new TreeMap<Bytes, Score>();
         Charges.report(Price.LIST, members.size(), 0);
         members.forEach(each -> scores.put(each.member(), new Score(each.score())));
-        return RedisType.update(writing, KIND.key(request, 1), new Operation.Add(scores))
-                .then(Answer.number(members.size()));
+        return RedisType.update(
+                writing,
+                KIND.key(request, 1),
+                new Operation.Add(scores),
+                Answer.number(members.size()));
     }
 
     static Answer answer(List<Scored> members, boolean withScores) {
