@@ -46,6 +46,7 @@ public final class MemoryBudget {
     private volatile @Nullable Headroom latest;
     private volatile @Nullable LongPredicate trial;
     private volatile Supplier<@Nullable Consumer<Runnable>> postponement = () -> null;
+    private volatile Supplier<@Nullable Shortage> writer = () -> null;
 
     /// @param largestHeap the JVM's limit
     /// @param used measures the used heap, with its garbage
@@ -90,6 +91,13 @@ public final class MemoryBudget {
     /// Lets [#fits] postpone the request that runs on the calling thread, as [#tryReserve] does.
     public void postponeWith(Supplier<@Nullable Consumer<Runnable>> ofThisThread) {
         postponement = ofThisThread;
+    }
+
+    /// Spares a writer all waits, whichever work it does.
+    ///
+    /// @param ofThisThread gives null unless the calling thread steps a replica
+    public void spare(Supplier<@Nullable Shortage> ofThisThread) {
+        writer = ofThisThread;
     }
 
     /// Sets the measurement of the process, which a merge takes before each step.
@@ -154,7 +162,8 @@ public final class MemoryBudget {
 
     /// Promises bytes to a request until their [#release], if they fit beside all other promises.
     ///
-    /// @param later gets the collection of the whole heap, if that may help; null to wait for it
+    /// @param later gets the collection of the whole heap, if that may help. If it is null, any
+    ///   thread but a writer waits for the collection
     public boolean tryReserve(long bytes, @Nullable Consumer<Runnable> later) {
         while (true) {
             var needed = reserved() + bytes;
@@ -191,6 +200,10 @@ public final class MemoryBudget {
         var hasRoom = trial;
         if (hasRoom != null) {
             return hasRoom.test(needed) ? needed : free - slack;
+        }
+        var shortage = writer.get();
+        if (later == null && shortage != null) {
+            return room(claim, needed, shortage::report);
         }
         // A young collection stops all threads for a moment, whichever of them asks for it.
         if (later != null || claim == Claim.REQUEST && needed <= freeOfSurvivors(claim) - slack) {

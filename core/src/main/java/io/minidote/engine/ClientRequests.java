@@ -259,6 +259,9 @@ final class ClientRequests {
             context.reply(commit.id(), new Response.Loading(context.progress()));
         } else if (transaction != null) {
             writer.commit(commit, transaction.view());
+            if (context.stepLimit.isPostponed(commit.id())) {
+                open.put(commit.transaction(), transaction);
+            }
         } else if (!writer.ids.answerAgain(commit.id(), commit.intent())) {
             context.reply(commit.id(), new Response.Refused(notOpen(commit.transaction())));
         }

@@ -249,6 +249,7 @@ final class MergeHandler {
             if (isFirst && !context.isReadable()) {
                 current.merge.all(context.delivered());
             } else {
+                current.merge.mayPass = context.shortage::mayPass;
                 isComplete =
                         current.merge.slice(
                                 context.delivered(),

@@ -6,6 +6,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
+import io.minidote.budget.Shortage;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.SharedIds;
@@ -236,6 +237,10 @@ public final class Replica {
     /// The memory of all frames of peers that wait for earlier ones, brief frames included.
     public long waitingMemory() {
         return waitingBytes() + remoteApplier.briefBytes();
+    }
+
+    public Shortage shortage() {
+        return context.shortage;
     }
 
     /// Whether a [StepLimit] has left transactions of peers for the next step.

@@ -230,6 +230,11 @@ final class StrongHandler implements Writer.StrongPath {
             reply(request.id(), new Response.UpdatedEach(context.replyClock(), List.of()));
             return;
         }
+        context.shortage.begin(() -> context.stepLimit.postpone(request.id(), 0));
+        var _ = commands.stream().allMatch(command -> hasRoomFor(command.length()));
+        if (context.shortage.end()) {
+            return;
+        }
         var writes = commands.stream().anyMatch(command -> command.length() > 0);
         var results = new ArrayList<Object>(commands.size());
         var held = new HeldReplies();
@@ -255,6 +260,11 @@ final class StrongHandler implements Writer.StrongPath {
         if (to != null) {
             commands.forEach(command -> to.call(command, answer));
         }
+    }
+
+    @Override
+    public boolean hasRoomFor(long bytesOfCall) {
+        return host.hasRoomFor(bytesOfCall);
     }
 
     @Override

@@ -84,7 +84,7 @@ public final class InteractiveTransaction implements Writing {
         builder =
                 new TransactionBuilder(
                         new OfView(view),
-                        new Surroundings(_ -> true, null, () -> false, room),
+                        new Surroundings(_ -> true, null, () -> false, room, _ -> false),
                         null,
                         new Stamp(first, first, view.clock(), now),
                         now,

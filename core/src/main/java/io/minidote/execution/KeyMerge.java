@@ -66,6 +66,9 @@ final class KeyMerge {
     ///
     /// @throws MergeRefused if the memory has no room for the result
     Slot merge(Location location, Slot here, VectorClock mine, Slot there) {
+        if (losing.isPresent() && losing.get().count() > 0) { // also after a refusal
+            losing = losing.map(LostWrites::tentative);
+        }
         var left = without(here, there, mine);
         var right = without(there, here, theirs);
         losing.ifPresent(writes -> noteDeletions(writes, location, here, mine, right));
@@ -150,7 +153,6 @@ final class KeyMerge {
         if (writes.count() == 0) {
             return;
         }
-        losing = Optional.of(writes.tentative());
         var name = NewNames.name(location);
         if (unlisted.contains(name)) {
             return;

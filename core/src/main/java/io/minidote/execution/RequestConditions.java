@@ -18,7 +18,6 @@ public final class RequestConditions implements Writing.Conditions {
     boolean forbidsEviction;
     boolean allowsMargin;
     private boolean isLoad;
-    @Nullable Runnable relief;
 
     RequestConditions(TransactionBuilder request) {
         this.request = request;
@@ -50,8 +49,8 @@ public final class RequestConditions implements Writing.Conditions {
     }
 
     @Override
-    public void repeatAfter(Runnable relief) {
-        this.relief = relief;
+    public boolean repeatAfter(Runnable relief) {
+        return request.surroundings.shortage().test(relief);
     }
 
     @Override

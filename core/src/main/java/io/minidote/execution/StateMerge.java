@@ -12,6 +12,7 @@ import io.minidote.state.Objects;
 import io.minidote.state.Slot;
 import io.minidote.state.View;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
@@ -43,6 +45,9 @@ public final class StateMerge {
     private static final int MOST_NEW = 100_000;
 
     private static final long CHECK_EVERY = 1 << 20;
+
+    /// The room that a collection must leave, or the next keys would each need another.
+    private static final long SLACK = 4 << 20;
 
     /// A part of a round.
     private interface Task {
@@ -79,6 +84,12 @@ public final class StateMerge {
     /// The keys that the next slice merges at least: two for each change, so that rounds get
     /// shorter.
     private long owed;
+
+    /// The keys that had no room before a collection. They end a slice, and begin the next.
+    private final List<Location> postponed = new ArrayList<>();
+
+    /// Whether a refusal may pass before the next slice.
+    public BooleanSupplier mayPass = () -> false;
 
     // Of the current slice.
     private VectorClock mine = VectorClock.EMPTY;
@@ -124,8 +135,17 @@ public final class StateMerge {
         this.out = out;
         here = state.objects();
         work = 0;
+        for (var key : postponed) {
+            MergeRefused.requireRoom(fits, SLACK);
+            mergeNow(
+                    key,
+                    state.slot(key),
+                    theirs.objects().slot(key.bucket(), key.key()),
+                    result.slot(key));
+        }
+        postponed.clear();
         advance(budget);
-        if (round.isEmpty()) {
+        if (round.isEmpty() && postponed.isEmpty()) {
             var isLast = changedCount <= budget / KEY_WORK / 4 || changedCount > roundCount / 4 * 3;
             beginRound();
             if (isLast) {
@@ -136,7 +156,7 @@ public final class StateMerge {
         here = Objects.NONE;
         result.expiryIndex().keys().settle();
         var _ = result.objects(); // a growing bucket becomes a table while that is cheap
-        return round.isEmpty();
+        return round.isEmpty() && postponed.isEmpty();
     }
 
     /// Merges all keys, in place of all slices. [#finish] must come before the next update.
@@ -149,7 +169,7 @@ public final class StateMerge {
     }
 
     private void advance(long budget) {
-        while (!round.isEmpty() && (work < budget || owed > 0)) {
+        while (!round.isEmpty() && postponed.isEmpty() && (work < budget || owed > 0)) {
             if (!round.element().advance()) {
                 round.remove();
             }
@@ -241,8 +261,19 @@ public final class StateMerge {
         };
     }
 
-    /// @param before the objects in the result so far
     private void merge(Location location, Slot own, Slot there, Slot before) {
+        try {
+            mergeNow(location, own, there, before);
+        } catch (MergeRefused refused) {
+            if (!mayPass.getAsBoolean()) {
+                throw refused;
+            }
+            postponed.add(location);
+        }
+    }
+
+    /// @param before the objects in the result so far
+    private void mergeNow(Location location, Slot own, Slot there, Slot before) {
         var merged = mine.isEmpty() ? there : keyMerge.merge(location, own, mine, there);
         if (merged != before) {
             checkRoom(merged);

@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
 /// @param shareholder null if requests can use no limit
 /// @param allowsParts whether a transaction may be logged in [Parts]
 /// @param room whether the process has room for this many more bytes
+/// @param shortage see [io.minidote.budget.Shortage#report]
 public record Surroundings(
         Predicate<List<ReadMark>> touched,
         @Nullable Supplier<Shareholder> shareholder,
         BooleanSupplier allowsParts,
-        LongPredicate room) {
+        LongPredicate room,
+        Predicate<Runnable> shortage) {
 
     /// Without limits and parts.
     public Surroundings(Predicate<List<ReadMark>> touched) {
-        this(touched, null, () -> false, _ -> true);
+        this(touched, null, () -> false, _ -> true, _ -> false);
     }
 }

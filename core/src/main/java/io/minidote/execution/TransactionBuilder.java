@@ -256,11 +256,6 @@ public final class TransactionBuilder implements Writing {
         return conditions != null && conditions.allowsMargin;
     }
 
-    /// See [Conditions#repeatAfter].
-    public @Nullable Runnable relief() {
-        return conditions == null ? null : conditions.relief;
-    }
-
     public boolean isLoad() {
         return conditions != null && conditions.isLoad();
     }

@@ -1,5 +1,7 @@
 package io.minidote.replica;
 
+import io.minidote.budget.Shortage.Fate;
+
 /// Lets the caller of a step withdraw inputs when the step has taken long enough. The step then has
 /// the result that it would have had without them.
 public interface StepLimit {
@@ -19,9 +21,13 @@ public interface StepLimit {
         return false;
     }
 
-    /// Whether a request that lacks memory is withdrawn, and returns after `relief`. A batch then
-    /// ends after its first `done` updates, and has no response if that is 0.
-    default boolean postpones(CallId id, int done, Runnable relief) {
+    /// Withdraws a request that lacks memory until after the relief, if it can. A batch then ends
+    /// after its first `done` updates, and has no response if that is 0.
+    default Fate postpone(CallId id, int done) {
+        return Fate.REFUSED;
+    }
+
+    default boolean isPostponed(CallId id) {
         return false;
     }
 

@@ -98,8 +98,11 @@ public interface Writing {
         default void markAsLoad() {}
 
         /// Asks that the request is dropped, and runs again when another thread has run `relief`.
-        /// If that is impossible or has happened already, the outcome of this run counts.
-        default void repeatAfter(Runnable relief) {}
+        ///
+        /// @return false if that is impossible or has happened already: this run counts
+        default boolean repeatAfter(Runnable relief) {
+            return false;
+        }
 
         default boolean isLoad() {
             return false;

@@ -5,6 +5,7 @@ import io.minidote.base.Capability;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
+import io.minidote.budget.Shortage.Fate;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The next entry while its calls run. Each call that changes something is a transaction of the
@@ -107,11 +109,34 @@ final class EntryDraft {
         return notes.isEmpty() && frames.isEmpty();
     }
 
+    /// The latest call of a node that has lacked memory here. A second shortage refuses it.
+    static final class Postponed {
+        private long number;
+    }
+
+    /// Runs the call with this number, unless it has to wait for memory.
+    @Nullable Object run(Intent intent, long number, Postponed latest) {
+        if (number == latest.number && host.shortage().mayPass()) {
+            return null;
+        }
+        return run(
+                intent,
+                () -> {
+                    var isFirst = number > latest.number;
+                    latest.number = Math.max(number, latest.number);
+                    return isFirst ? Fate.POSTPONED : Fate.RELIEVED_IN_VAIN;
+                });
+    }
+
+    @Nullable Object run(Intent intent) {
+        return run(intent, () -> Fate.REFUSED);
+    }
+
     /// Runs a call.
     ///
     /// @return its result, a [Response], or [Intent.Outcome.Expects]; null if it has to wait for
     ///   the next entry
-    @Nullable Object run(Intent intent) {
+    private @Nullable Object run(Intent intent, Supplier<Fate> withdrawal) {
         var request = intent.facts().request();
         if (isFull || request.isPresent() && !ids.add(request.get().id())) {
             return null;
@@ -127,7 +152,8 @@ final class EntryDraft {
                                 marks -> state.touched(marks) || host.touched(marks),
                                 null,
                                 () -> false,
-                                host.state().layout().fits()),
+                                host.state().layout().fits(),
+                                host.shortage()::report),
                         null,
                         stamp(),
                         now,
@@ -137,8 +163,13 @@ final class EntryDraft {
         builder.conditions().holdExpiry(groupTime.millis());
         var known = request.flatMap(named -> named.outcomeIn(host.state().answers()));
         known.ifPresent(_ -> state.readMoreThanKeys());
+        host.shortage().begin(withdrawal);
+        var outcome = known.orElseGet(() -> intent.on(builder));
+        if (host.shortage().end()) {
+            return null;
+        }
         var result =
-                switch (known.orElseGet(() -> intent.on(builder))) {
+                switch (outcome) {
                     case Intent.Outcome.Done(Response response) -> response;
                     case Intent.Outcome.Done(var done) ->
                             commit(builder, known.isPresent() ? Optional.empty() : request, done);

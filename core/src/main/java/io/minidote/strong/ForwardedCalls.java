@@ -18,6 +18,7 @@ final class ForwardedCalls {
     final ReplicaId asker;
     final long process;
     private final NavigableMap<Long, Call> calls = new TreeMap<>();
+    private final EntryDraft.Postponed postponed = new EntryDraft.Postponed();
 
     /// The number of the call that runs next.
     private long next;
@@ -79,7 +80,8 @@ final class ForwardedCalls {
             if (intent == null && results.isEmpty()) {
                 return true;
             }
-            var result = intent == null ? null : draft.run(intent);
+            var result =
+                    intent == null ? null : draft.run(intent, next + results.size(), postponed);
             if (result == null) {
                 break;
             }

@@ -6,6 +6,8 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Stability;
+import io.minidote.budget.Price;
+import io.minidote.budget.Shortage;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 public final class Host {
     /// A member counts as unreachable when it has missed this number of greetings.
     private static final int SILENT = 3;
+
+    /// The copies of a smaller call fit the spare heap.
+    private static final int LARGE_CALL = 4 << 20;
 
     private static final Intent NOTHING = _ -> new Intent.Outcome.Done(Bytes.EMPTY);
 
@@ -90,6 +95,16 @@ public final class Host {
 
     boolean hasTimeForCall() {
         return context.stepLimit.admitsStrongCall();
+    }
+
+    /// A voter can't refuse an entry, so the heap of the caller stands for those of all voters.
+    public boolean hasRoomFor(long bytesOfCall) {
+        return bytesOfCall < LARGE_CALL
+                || state().layout().fits().test(Price.STRONG_CALL.of(0, bytesOfCall));
+    }
+
+    Shortage shortage() {
+        return context.shortage;
     }
 
     /// The time that waiting is measured by.

@@ -77,6 +77,7 @@ final class OwnCalls {
     private final ReplicaId group;
     private final long process;
     private final NavigableMap<Long, Call> calls = new TreeMap<>();
+    private final EntryDraft.Postponed postponed = new EntryDraft.Postponed();
     private long last;
 
     /// The last call that the leader has been sent.
@@ -135,7 +136,7 @@ final class OwnCalls {
                 break;
             }
             var intent = call.command.isPresent() ? host.intent(call.command.get()) : call.intent;
-            var result = draft.run(intent == null ? UNREADABLE : intent);
+            var result = draft.run(intent == null ? UNREADABLE : intent, call.number, postponed);
             if (result == null) {
                 break;
             }

@@ -3,7 +3,6 @@ package io.minidote.strong;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.budget.HeapFull;
-import io.minidote.budget.Price;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
@@ -29,9 +28,6 @@ import org.jspecify.annotations.Nullable;
 /// The part of one replica in one group: it has its calls run, delivers the committed entries, and
 /// may be the [Leader].
 public final class Participant {
-
-    /// The copies of a smaller call fit the spare heap.
-    private static final int LARGE_CALL = 4 << 20;
 
     private static final Intent WITHOUT_ROOM = _ -> new Intent.Outcome.Refused(HeapFull.WHY);
     private final Host host;
@@ -121,7 +117,7 @@ public final class Participant {
     public void call(Bytes command, Consumer<Object> answer) {
         if (command.length() > EntryDraft.mostBytes(host)) {
             call(_ -> new Intent.Outcome.Done(EntryDraft.tooLong(host)), answer);
-        } else if (!hasRoomFor(command.length())) {
+        } else if (!host.hasRoomFor(command.length())) {
             call(WITHOUT_ROOM, answer);
         } else {
             own.add(Optional.of(command), null, host.timeout, answer);
@@ -137,15 +133,9 @@ public final class Participant {
     public void call(Intent intent, Duration patience, Consumer<Object> answer) {
         own.add(
                 Optional.empty(),
-                hasRoomFor(intent.facts().bytes()) ? intent : WITHOUT_ROOM,
+                host.hasRoomFor(intent.facts().bytes()) ? intent : WITHOUT_ROOM,
                 patience,
                 answer);
-    }
-
-    /// A voter can't refuse an entry, so the heap of the caller stands for those of all voters.
-    private boolean hasRoomFor(long bytes) {
-        return bytes < LARGE_CALL
-                || host.state().layout().fits().test(Price.STRONG_CALL.of(0, bytes));
     }
 
     /// Gives up all calls: this replica or the group has ended.

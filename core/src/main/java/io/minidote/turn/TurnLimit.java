@@ -1,5 +1,6 @@
 package io.minidote.turn;
 
+import io.minidote.budget.Shortage.Fate;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.StepLimit;
@@ -67,10 +68,7 @@ public final class TurnLimit implements StepLimit {
     /// Whether a collection was in vain for that request. Its later updates get no further one.
     private boolean isRefused;
 
-    /// The work that frees memory for a request of this turn; null if none lacks any.
-    public @Nullable Runnable relief;
-
-    /// The request in [#left] that waits for it.
+    /// The request in [#left] that waits for memory.
     public @Nullable Mail postponed;
 
     /// @param mails one for each input of the step from `offset` on
@@ -126,18 +124,17 @@ public final class TurnLimit implements StepLimit {
         return new Mail.Request(rest, batch.size(), false);
     }
 
-    /// A request that has waited in the replica is refused instead, but the memory is freed.
+    /// A request that has waited in the replica is refused instead.
     @Override
-    public boolean postpones(CallId id, int done, Runnable relief) {
+    public Fate postpone(CallId id, int done) {
         if (latest == null
                 || !(latest.input().id() instanceof PendingCall call)
                 || !call.equals(id)) {
-            this.relief = this.relief == null ? relief : this.relief;
-            return false;
+            return Fate.REFUSED;
         }
         isRefused |= done == 0 && call.wasPostponed;
         if (isRefused) {
-            return false;
+            return Fate.RELIEVED_IN_VAIN;
         }
         postponed = latest;
         if (done > 0 && latest.input() instanceof Input.Updates updates) {
@@ -146,10 +143,14 @@ public final class TurnLimit implements StepLimit {
         }
         call.wasPostponed = true;
         left.add(postponed);
-        this.relief = relief;
         clients.isOver = true; // later requests of its client must not run
         latest = null;
-        return true;
+        return Fate.POSTPONED;
+    }
+
+    @Override
+    public boolean isPostponed(CallId id) {
+        return postponed instanceof Mail.Request request && request.input().id().equals(id);
     }
 
     @Override

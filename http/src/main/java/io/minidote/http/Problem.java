@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.budget.HeapFull;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.ClockText;
@@ -43,7 +44,7 @@ final class Problem extends RuntimeException {
                 : detail.substring(0, detail.offsetByCodePoints(LONGEST, -1)) + "…";
     }
 
-    /// Adds a member for programs: a text, a number, or a map of these.
+    /// Adds a member for programs: a text, a number, a flag, or a map of these.
     Problem with(String member, Object value) {
         members.put(member, value);
         return this;
@@ -77,6 +78,8 @@ final class Problem extends RuntimeException {
                     when refused.equals(NamedRequest.USED)
                             || refused.equals(NamedRequest.USED_BY_UNKNOWN) ->
                     new Problem(ProblemType.ID_USED, NamedRequest.USED.why());
+            case Response.Refused(var why) when why.equals(HeapFull.WHY) ->
+                    new Problem(ProblemType.FULL, why).with("limit", "heap");
             case Response.Refused(var why) -> new Problem(ProblemType.REFUSED, why);
             case Response.Late(var lacking) ->
                     new Problem(ProblemType.BEHIND, "this node still lacks %s", lacking)

@@ -1,14 +1,13 @@
 package io.minidote.http;
 
-import io.minidote.budget.HeapFull;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
-import io.minidote.doors.heap.Charges;
 import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.UserData;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
+import io.minidote.replica.ClientCallback;
 import io.minidote.replica.Intent;
 import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
@@ -53,7 +52,7 @@ final class ReplicaRequests {
 
     static Response ask(Consumer<Consumer<Response>> question) {
         var response = new CompletableFuture<Response>();
-        question.accept(response::complete);
+        question.accept(new ClientCallback(response, response::complete)); // it may wait alone
         return response.join();
     }
 
@@ -138,19 +137,8 @@ final class ReplicaRequests {
 
     Response update(Call call, Intent intent) {
         return ask(answer -> {
-            replica.update(call.clock(), deadline(call), postponable(intent), answer);
+            replica.update(call.clock(), deadline(call), intent, answer);
             replica.flush();
-        });
-    }
-
-    /// The writer repeats this intent instead of waiting for a collection.
-    static Intent postponable(Intent intent) {
-        return intent.instead(writing -> {
-            try (var _ = Charges.open(writing)) {
-                return intent.on(writing);
-            } catch (HeapFull full) {
-                return new Intent.Outcome.Refused(HeapFull.WHY);
-            }
         });
     }
 

@@ -3,24 +3,22 @@ package io.minidote.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.minidote.budget.Claim;
 import io.minidote.budget.HeapFull;
 import io.minidote.budget.MemoryBudget;
-import io.minidote.clock.VectorClock;
+import io.minidote.budget.ScarceMemory;
 import io.minidote.doors.heap.Charges;
-import io.minidote.replica.Intent;
-import io.minidote.replica.Response;
+import io.minidote.memory.ProcessMemory;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,28 +76,79 @@ class PostponedRequestsTest {
         }
     }
 
-    /// The core asks for a large reset in this way, also for an update by HTTP.
-    @Test
-    void aQuestionOfTheCoreLeavesItsCollectionToAnotherThread() throws Exception {
+    /// The core asks for the memory of a long call on a strong key.
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anUpdateByHttpRunsAgain(boolean helps) throws Exception {
+        var path = "/v1/objects/0/string/large";
+        var body = "{\"assign\": \"%s\"}".formatted("x".repeat(5_000_000));
+        try (var web = Web.of("a")) {
+            web.node(0).makeStrong("0", "large");
+            try (var memory = new ScarceMemory(ProcessMemory.BUDGET, helps)) {
+                var reply =
+                        CompletableFuture.supplyAsync(
+                                () -> web.post(0, path, body, "Prefer", "return=minimal"));
+                memory.awaitCollection();
+                assertThat(
+                                web.post(0, "/v1/objects/0/string/other", "{\"assign\": \"x\"}")
+                                        .status())
+                        .isEqualTo(200);
+                memory.endCollection();
+
+                var got = reply.join();
+                assertThat(got.status()).isEqualTo(helps ? 200 : 507);
+                assertThat(got.json().path("type").asString())
+                        .isEqualTo(helps ? "" : "/problems/full");
+                assertThat(got.json().path("limit").asString()).isEqualTo(helps ? "" : "heap");
+            }
+            assertThat(web.get(0, path).response().body().contains("xxx")).isEqualTo(helps);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'COPY large copy', 'COPY', true",
+        "'COPY large copy', 'COPY', false",
+        "'MINIDOTE.ONCE id COPY large copy', 'COPY', true",
+        "'MULTI;INCR n;GET n;COPY large copy;DECR n;EXEC', 'MULTI INCR GET COPY DECR EXEC', true",
+        "'EVAL \"redis.call([[INCR]], [[n]]) return redis.call([[COPY]], [[large]], [[copy]])\" 0', 'EVAL INCR COPY', true"
+    })
+    void aPostponedRequestIsShownAndCountedOnce(String requests, String names, boolean helps)
+            throws Exception {
         var usual = Charges.budget();
-        try (var node = new NodeWithRedis()) {
-            ended.release();
-            Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(true)));
-            Intent asking =
-                    ReplicaRequests.postponable(_ ->
-                            new Intent.Outcome.Done(Charges.budget().fits(Claim.MERGE, HEAP / 2)));
-            var response =
-                    ReplicaRequests.ask(answer -> {
-                        node.replica()
-                                .update(
-                                        VectorClock.EMPTY,
-                                        Instant.now().plusSeconds(600),
-                                        asking,
-                                        answer);
-                        node.replica().flush();
-                    });
-            assertThat(((Response.Updated) response).result()).isEqualTo(true);
+        try (var node = new NodeWithRedis();
+                var monitor = new Socket(InetAddress.getLoopbackAddress(), node.redisPort())) {
+            node.call("SETRANGE large 2000000 x");
+            var lines =
+                    new BufferedReader(
+                            new InputStreamReader(
+                                    monitor.getInputStream(), StandardCharsets.UTF_8));
+            monitor.getOutputStream().write("MONITOR\r\n".getBytes(StandardCharsets.UTF_8));
+            assertThat(lines.readLine()).isEqualTo("+OK");
+            ended.release(Integer.MAX_VALUE / 2);
+            Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(helps)));
+            var _ = all(node, requests.replace(";", "\r\n"));
+            Charges.use(usual);
+            node.call("ECHO end");
+
             assertThat(collectors).containsExactly("minidote-relief");
+            assertThat(
+                            lines.lines()
+                                    .map(line -> line.split("\"", 3)[1])
+                                    .takeWhile(name -> !name.equals("ECHO"))
+                                    .filter(name -> !name.matches("QUIT|MINIDOTE.ONCE")))
+                    .containsExactly(names.split(" "));
+            var statistics = all(node, "INFO commandstats errorstats");
+            for (var name : names.split(" ")) {
+                if (!names.startsWith("EVAL") || name.equals("EVAL")) {
+                    assertThat(statistics)
+                            .containsPattern(
+                                    "cmdstat_%s:calls=1,.*failed_calls=%d"
+                                            .formatted(
+                                                    name.toLowerCase(Locale.ROOT), helps ? 0 : 1));
+                }
+            }
+            assertThat(statistics.contains("errorstat_")).isEqualTo(!helps);
         } finally {
             Charges.use(usual);
         }
@@ -125,10 +174,12 @@ class PostponedRequestsTest {
             var first =
                     await().forever().until(() -> all(node, opening), it -> it.contains("row1"));
             var cursor = first.substring(first.lastIndexOf(':') + 1).lines().findFirst();
-            Charges.use(new MemoryBudget(HEAP, () -> used, () -> used = 0));
+            ended.release();
+            Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(true)));
 
             assertThat(all(node, request.replace("$c", cursor.orElseThrow()))).contains("row2");
             assertThat(used).isZero();
+            assertThat(collectors).containsExactly("minidote-relief");
             assertThat(node.call("EXISTS copy")).isEqualTo(":1");
         } finally {
             Charges.use(usual);

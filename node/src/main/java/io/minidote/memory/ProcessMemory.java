@@ -2,6 +2,7 @@ package io.minidote.memory;
 
 import io.minidote.budget.Claim;
 import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.Shortage;
 import io.minidote.eviction.Eviction;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,6 +27,13 @@ public final class ProcessMemory {
     /// The heap that a node needs to stop after an [OutOfMemoryError]. It fills whole regions.
     @SuppressWarnings("UnusedVariable") // it only takes room
     private static volatile byte @Nullable [] lastRoom;
+
+    /// Is set while this thread steps a replica that serves clients.
+    public static final ThreadLocal<@Nullable Shortage> WRITER = new ThreadLocal<>();
+
+    static {
+        BUDGET.spare(WRITER::get);
+    }
 
     private ProcessMemory() {}
 

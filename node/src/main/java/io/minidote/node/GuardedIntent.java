@@ -5,6 +5,7 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.base.Bytes;
 import io.minidote.base.Invariant.InvariantBroken;
 import io.minidote.base.NullCheck;
+import io.minidote.budget.HeapFull;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
@@ -46,6 +47,8 @@ record GuardedIntent(Intent intent, @Nullable ShardMap shards) implements Intent
                     : outcome;
         } catch (InvariantBroken broken) {
             throw broken;
+        } catch (HeapFull _) {
+            return new Outcome.Refused(HeapFull.WHY);
         } catch (RuntimeException thrown) {
             return refusal(thrown);
         }

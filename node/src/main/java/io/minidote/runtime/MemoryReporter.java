@@ -2,6 +2,7 @@ package io.minidote.runtime;
 
 import io.minidote.budget.Account;
 import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.Shortage;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Status;
@@ -41,6 +42,7 @@ final class MemoryReporter {
                     new LinkedBlockingQueue<>(),
                     Thread.ofPlatform().daemon().name("minidote-relief").factory());
 
+    private volatile CompletableFuture<?> relieved = CompletableFuture.completedFuture(true);
     private long reportedAt = System.nanoTime();
     private boolean hasReader;
 
@@ -99,15 +101,22 @@ final class MemoryReporter {
     }
 
     /// Frees memory on another thread. The client of a postponed request waits until then.
-    void relieve(Runnable relief, @Nullable Mail postponed) {
+    void relieve(Shortage shortage, @Nullable Mail postponed) {
+        var relief = shortage.relief;
+        shortage.relief = null;
+        if (relief != null && (postponed != null || reliefs.getQueue().isEmpty())) {
+            relieved = CompletableFuture.runAsync(relief, reliefs);
+        }
+        shortage.isRelieving = !relieved.isDone();
         if (postponed != null) {
             node.mailbox.pause(postponed, true);
-            var _ =
-                    CompletableFuture.runAsync(relief, reliefs)
-                            .whenComplete((_, _) -> node.mailbox.pause(postponed, false));
-        } else if (reliefs.getQueue().isEmpty()) {
-            reliefs.execute(relief);
+            afterRelief(() -> node.mailbox.pause(postponed, false));
         }
+    }
+
+    /// For any thread.
+    void afterRelief(Runnable next) {
+        var _ = relieved.whenComplete((_, _) -> next.run());
     }
 
     /// Whether the next turn may wait.

@@ -8,6 +8,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.comparison.ComparisonSettings;
 import io.minidote.engine.UpdateFailed;
 import io.minidote.link.LinkStatus;
+import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -258,9 +259,7 @@ final class Turns {
                 node.gateway.withdraw(limit.left);
                 node.mailbox.putBack(limit.left, limit.handled);
             }
-            if (limit.relief != null) {
-                memory.relieve(limit.relief, limit.postponed);
-            }
+            memory.relieve(node.incarnation().replica().shortage(), limit.postponed);
         }
         var stepped = System.nanoTime();
         backlogged = node.mailbox.backlogged();
@@ -332,10 +331,16 @@ final class Turns {
 
     private List<Action> step(List<Input> inputs, StepLimit limit) {
         node.recorder.record(inputs);
-        var actions = node.incarnation().replica().step(inputs, limit);
-        correction = node.incarnation().replica().correction();
-        node.archive.noteTime(node.incarnation().replica().timeOfDay());
-        return actions;
+        var replica = node.incarnation().replica();
+        ProcessMemory.WRITER.set(replica.isReadable() ? replica.shortage() : null);
+        try {
+            var actions = replica.step(inputs, limit);
+            correction = replica.correction();
+            node.archive.noteTime(replica.timeOfDay());
+            return actions;
+        } finally {
+            ProcessMemory.WRITER.set(null);
+        }
     }
 
     private Input admit(Input.Request request) {
@@ -454,7 +459,7 @@ final class Turns {
                             node.incarnation(),
                             objects,
                             level,
-                            () -> node.tell(new Input.Drafted(slice)));
+                            () -> memory.afterRelief(() -> node.tell(new Input.Drafted(slice))));
             case Action.ToGroup request -> node.strong.group().perform(request);
             case Action.OfFailover decision -> {
                 node.failover.perform(decision, node::tell);

@@ -18,6 +18,7 @@ import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.Tagged;
 import io.minidote.broadcast.Transit;
 import io.minidote.budget.Price;
+import io.minidote.budget.Shortage;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridClock;
@@ -102,6 +103,8 @@ public final class ReplicaContext {
 
     /// The limit of the running step.
     public StepLimit stepLimit = StepLimit.NONE;
+
+    public final Shortage shortage = new Shortage();
 
     /// Whether the members refuse this node as expelled. Its updates would reach none of them.
     public boolean isExpelled;

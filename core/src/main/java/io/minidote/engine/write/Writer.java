@@ -3,6 +3,7 @@ package io.minidote.engine.write;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
+import io.minidote.budget.Shortage.Fate;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.BriefCodec;
@@ -66,6 +67,8 @@ public final class Writer {
 
         /// The refusal of a causal write of a key that is about to become strong.
         @Nullable Response refusal(List<Effect<?, ?, ?>> effects);
+
+        boolean hasRoomFor(long bytesOfCall);
     }
 
     private static final String LEAVING = "this replica is leaving the cluster: use another";
@@ -119,7 +122,8 @@ public final class Writer {
                                 context.watches::touched,
                                 shareholder,
                                 this::allowsParts,
-                                bytes -> context.state.layout().fits().test(bytes)));
+                                bytes -> context.state.layout().fits().test(bytes),
+                                context.shortage::report));
         ids = new RequestIds(context, shared);
         evictor = new Evictor(context, this);
         parts = new PartsWriter(context, this, shared);
@@ -362,12 +366,16 @@ public final class Writer {
 
     private Optional<Intent.Outcome.Expects> execute(
             CallId id, @Nullable View view, Intent intent, TransactionBuilder builder) {
+        context.shortage.begin(() -> postpone(id));
         var outcome = intent.on(builder);
-        if (isPostponed(id, builder.relief())) {
-            return Optional.empty();
-        }
         if (view != null) {
             builder.strongWrites().requireIfStrong(unchanged);
+        }
+        if (builder.wantsGroup()) {
+            var _ = strong.get().hasRoomFor(intent.facts().bytes()); // a call can't be postponed
+        }
+        if (context.shortage.end()) {
+            return Optional.empty();
         }
         if (context.state.move().isReadOnly(context.self.name())
                 && mayChangeKeys(builder, intent)) {
@@ -405,12 +413,13 @@ public final class Writer {
         return Optional.empty();
     }
 
-    private boolean isPostponed(CallId id, @Nullable Runnable relief) {
-        if (relief != null && id instanceof BatchItem item && batchId != null) {
-            batchId = stepLimit.postpones(batchId, item.index(), relief) ? null : batchId;
-            return batchId == null;
+    private Fate postpone(CallId id) {
+        if (id instanceof BatchItem item && batchId != null) {
+            var fate = stepLimit.postpone(batchId, item.index());
+            batchId = fate == Fate.POSTPONED ? null : batchId;
+            return fate;
         }
-        return relief != null && stepLimit.postpones(id, 0, relief);
+        return stepLimit.postpone(id, 0);
     }
 
     private static boolean mayChangeKeys(TransactionBuilder drafted, Intent intent) {

@@ -7,6 +7,7 @@ import io.minidote.budget.Price;
 import io.minidote.budget.Reservation;
 import io.minidote.replica.Writing;
 import java.lang.management.ManagementFactory;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -46,8 +47,10 @@ public final class Charges extends Reservation implements AutoCloseable {
 
     private final MemoryBudget source = budget;
 
-    /// Null if the thread may wait for a collection.
-    private @Nullable Writing writer;
+    /// Null unless the writer runs the request. A script may continue it on another thread.
+    private final @Nullable Writing writer;
+
+    private @Nullable Reruns runs;
 
     private int depth;
     private int steps;
@@ -92,6 +95,26 @@ public final class Charges extends Reservation implements AutoCloseable {
         return (current == null ? new Charges(writer) : current).enter();
     }
 
+    /// The same for one of the runs of a request.
+    public static Charges open(Writing writer, Reruns runs) {
+        var charges = open(writer);
+        charges.runs = runs;
+        runs.begin();
+        return charges;
+    }
+
+    /// Whether monitors get the next command: no other run of the request shows it.
+    public static boolean shows() {
+        var current = CURRENT.get();
+        return current == null || current.runs == null || current.runs.shows();
+    }
+
+    /// The same for the statistics.
+    public static boolean counts() {
+        var current = CURRENT.get();
+        return current == null || current.runs == null || current.runs.counts();
+    }
+
     /// Continues the request on this thread, until [#close].
     public Charges enter() {
         depth++;
@@ -118,12 +141,12 @@ public final class Charges extends Reservation implements AutoCloseable {
         }
     }
 
-    /// Runs a step that can't be undone, and so is not refused. The rest of the request waits for
-    /// collections, because it must not run again.
-    public static <T> T irreversibly(Supplier<T> step) {
-        current().writer = null;
+    /// Runs a command that can't be undone, and so is not refused. Later runs of the request get
+    /// the same result.
+    public static <T> T irreversibly(List<?> words, Supplier<T> step) {
+        var runs = Objects.requireNonNullElseGet(current().runs, Reruns::new);
         var result = new AtomicReference<T>();
-        without(() -> result.set(step.get()));
+        without(() -> result.set(runs.once(words, step)));
         return Objects.requireNonNull(result.get());
     }
 
@@ -215,7 +238,13 @@ public final class Charges extends Reservation implements AutoCloseable {
 
     private @Nullable Consumer<Runnable> postponement() {
         var writing = writer;
-        return writing == null ? null : relief -> writing.conditions().repeatAfter(relief);
+        return writing == null
+                ? null
+                : relief -> {
+                    if (writing.conditions().repeatAfter(relief) && runs != null) {
+                        runs.isWithdrawn = true;
+                    }
+                };
     }
 
     private void release(long bytes) {

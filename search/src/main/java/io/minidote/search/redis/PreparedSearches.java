@@ -85,8 +85,11 @@ record PreparedSearches(Node node) implements Fact.Preparation {
     Answer cursor(ReadContext context, Request request) {
         return context instanceof Context prepared
                 ? prepared.replies.apply(request)
-                : Charges.irreversibly(() ->
-                        SearchReplies.guarded(() -> SearchReplies.cursor(cursor(request, false))));
+                : Charges.irreversibly(
+                        request.from(0),
+                        () ->
+                                SearchReplies.guarded(
+                                        () -> SearchReplies.cursor(cursor(request, false))));
     }
 
     /// Null after a deletion.

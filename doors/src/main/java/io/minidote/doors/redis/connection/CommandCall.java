@@ -33,10 +33,6 @@ final class CommandCall extends WriterCall {
     private final Request request;
     private final boolean onlyLooks;
 
-    /// Whether it has run before. It runs again after it found no element, or to be written in
-    /// parts.
-    private boolean isCounted;
-
     CommandCall(CommandRunner.Each runners, RedisRoute route, Request request, boolean onlyLooks) {
         super(runners);
         this.route = route;
@@ -73,12 +69,7 @@ final class CommandCall extends WriterCall {
             return new Outcome.Done(refused.get());
         }
         var attempt = new Attempt(writing);
-        var answer =
-                isCounted
-                        ? attempt.answer(route.changing(), request)
-                        : runner.change(route, request, attempt);
-        isCounted = true;
-        return checkedAgain(attempt.outcome(answer, request));
+        return checkedAgain(attempt.outcome(runner.change(route, request, attempt), request));
     }
 
     /// A blocked command needs its rights each time that it is tried.

@@ -138,6 +138,9 @@ final class CommandRunner {
             long began,
             Answer answer,
             @Nullable ReadContext context) {
+        if (isWriter && !Charges.counts()) {
+            return answer;
+        }
         route.calls()
                 .count(
                         tally,

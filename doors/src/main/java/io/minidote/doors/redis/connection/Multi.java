@@ -355,7 +355,9 @@ final class Multi extends WriterCall {
 
     /// Counts the error in a part of the reply.
     private Answer counted(Answer answer) {
-        client.door().commandStats().answered(answer);
+        if (Charges.counts()) {
+            client.door().commandStats().answered(answer);
+        }
         return answer;
     }
 

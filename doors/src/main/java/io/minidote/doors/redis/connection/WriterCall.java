@@ -2,6 +2,7 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.budget.HeapFull;
 import io.minidote.doors.heap.Charges;
+import io.minidote.doors.heap.Reruns;
 import io.minidote.doors.redis.access.MoveRefusals;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.command.Errors;
@@ -22,6 +23,7 @@ abstract class WriterCall implements Intent, Intent.Facts, Forwardable {
     private static final Outcome NOT_RUN = new Outcome.Refused("it was given up");
 
     final CommandRunner.Each runners;
+    private final Reruns runs = new Reruns();
     private @Nullable BatchRun batch;
     private int index;
 
@@ -78,7 +80,7 @@ abstract class WriterCall implements Intent, Intent.Facts, Forwardable {
 
     @Override
     public final Outcome on(Writing writing) {
-        try (var _ = Charges.open(writing)) {
+        try (var _ = Charges.open(writing, runs)) {
             return runInBatch(writing);
         } catch (HeapFull _) {
             return onlyLooks()

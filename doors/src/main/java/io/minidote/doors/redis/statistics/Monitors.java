@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.statistics;
 
 import io.minidote.base.Bytes;
+import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
@@ -69,14 +70,14 @@ public final class Monitors {
 
     /// Shows a command of a client.
     public void show(Command command, Request request, ClientInfo client) {
-        if (!clients.isEmpty()) {
+        if (!clients.isEmpty() && Charges.shows()) {
             show(command, request, client.remote());
         }
     }
 
     /// Shows a command that a script has called.
     public void showCall(Command command, Request request) {
-        if (!clients.isEmpty()) {
+        if (!clients.isEmpty() && Charges.shows()) {
             show(command, request, "lua");
         }
     }

@@ -46,7 +46,7 @@ public final class Evaluation implements Function<Bytes, Intent> {
         var intent =
                 sender.id().isPresent() ? once(forwarded, sender) : encoding(forwarded, sender);
         return intent.instead(writing -> {
-            try (var _ = Charges.open()) {
+            try (var _ = Charges.open(writing)) {
                 return intent.on(writing);
             } catch (HeapFull full) {
                 return new Intent.Outcome.Refused(HeapFull.WHY);
