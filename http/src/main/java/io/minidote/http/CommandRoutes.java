@@ -126,6 +126,8 @@ final class CommandRoutes {
             InnerClient client, List<List<Bytes>> commands, long deadline, ArrayNode replies) {
         try {
             for (var words : commands) {
+                RequestMemory.noteDone(
+                        "the commands up to number " + (replies.size() + 1) + " have run");
                 var reply = client.call(words, Duration.ofNanos(deadline - System.nanoTime()));
                 replies.add(json(reply));
                 if (reply instanceof Answer.Failure && PRECONDITIONS.contains(name(words))) {

@@ -287,12 +287,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         var limit = door.options().limits().output();
         return size(reply) <= limit
                 ? reply
-                : new Problem(
+                : RequestMemory.refusal(
                                 ProblemType.TOO_LONG,
+                                "limit.http-output",
                                 "the reply would have %d bytes, and limit.http-output is %d",
                                 reply.body().length,
                                 limit)
-                        .with("limit", "limit.http-output")
                         .reply();
     }
 

@@ -207,6 +207,7 @@ final class ObjectUpdate {
             }
             throw denied.orElseGet(() -> Problem.of(response));
         }
+        RequestMemory.noteDone("the update has happened");
         RequestMemory.keepOnly(2 * size.bytes()); // the changes, with their lists and records
         var states =
                 Optional.ofNullable(
@@ -233,19 +234,7 @@ final class ObjectUpdate {
         if (result instanceof Bytes body && body.length() > 0 && body.at(0) == '{') {
             return body.toArray();
         }
-        if (states.isEmpty()) {
-            return print(read(viewAt((Bytes) result)::read));
-        }
-        try {
-            return print(states.get());
-        } catch (Problem noRoom) {
-            // A client would repeat the update after "busy".
-            throw noRoom.type() == ProblemType.BUSY
-                    ? new Problem(
-                            ProblemType.TOO_LONG,
-                            "the update has happened, but other large requests take the heap for its reply")
-                    : noRoom;
-        }
+        return print(states.orElseGet(() -> read(viewAt((Bytes) result)::read)));
     }
 
     /// The view at a remembered clock. It is the newest view if history no longer has that moment,

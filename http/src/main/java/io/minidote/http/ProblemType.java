@@ -127,13 +127,13 @@ enum ProblemType {
     TOO_LONG(
             507,
             "The reply is too long",
-            "The reply would exceed limit.http-output or the free heap. If the request was an update, it has happened.",
+            "The reply would exceed limit.http-output or the free heap. If the request was an update, it has happened, and `happened` is true.",
             "Read fewer objects at once, or a part of them with `?elements=`; update with `Prefer: return=minimal`; or raise the limit."),
     FULL(
             507,
             "There is no room for more data",
-            "The memory that the data may take, or the disk, is full. Reads and removals still work.",
-            "Remove data, or raise memory.max or the size of the disk.");
+            "The memory that the data may take, the heap, or the disk is full. Nothing has happened. Reads and removals still work.",
+            "Remove data, or raise memory.max, memory.total or the size of the disk.");
 
     final int status;
     final String title;

@@ -81,6 +81,24 @@ final class RequestMemory {
         }
     }
 
+    /// Notes changes that have happened. Each later refusal says so.
+    static void noteDone(String what) {
+        if (CURRENT.isBound()) {
+            CURRENT.get().done = what;
+        }
+    }
+
+    /// The problem of a request that exceeds a limit.
+    static Problem refusal(ProblemType type, String limit, String detail, Object... values) {
+        var done = CURRENT.isBound() ? CURRENT.get().done : "";
+        var problem =
+                done.isEmpty()
+                        ? new Problem(type, detail, values)
+                        : new Problem(ProblemType.TOO_LONG, done + ", but " + detail, values)
+                                .with("happened", true);
+        return problem.with("limit", limit);
+    }
+
     /// Gives back all memory and the turn, for a request that continues.
     static void release() {
         if (CURRENT.isBound()) {
@@ -92,6 +110,7 @@ final class RequestMemory {
     private final class Share extends Reservation {
 
         private ProblemType otherwise = ProblemType.TOO_LARGE;
+        private String done = "";
         private long fromPool;
         private boolean hasTurn;
 
@@ -109,13 +128,13 @@ final class RequestMemory {
             }
             var most = room.applyAsLong(total, total - step);
             if (total > most) {
-                throw new Problem(
-                                otherwise,
-                                "the request needs at least %d bytes of heap, and %d are free for it:"
-                                        + " divide it, or raise memory.total or -Xmx",
-                                total,
-                                most)
-                        .with("limit", "heap");
+                throw refusal(
+                        otherwise,
+                        "heap",
+                        "the request needs at least %d bytes of heap, and %d are free for it:"
+                                + " divide it, or raise memory.total or -Xmx",
+                        total,
+                        most);
             }
             // Earlier charges may not be allocated yet, so it asks again halfway.
             return (total + most) / 2;
@@ -140,19 +159,18 @@ final class RequestMemory {
                 Thread.currentThread().interrupt();
             }
             if (!hasTurn) {
-                throw new Problem(ProblemType.BUSY, "other large requests take the free heap")
-                        .with("limit", "heap");
+                throw refusal(ProblemType.BUSY, "heap", "other large requests take the free heap");
             }
             leavePool();
         }
 
         void demandReplyFits(long length) {
             if (length > longestReply) {
-                throw new Problem(
-                                ProblemType.TOO_LONG,
-                                "the reply would have more than the %d bytes of limit.http-output",
-                                longestReply)
-                        .with("limit", "limit.http-output");
+                throw refusal(
+                        ProblemType.TOO_LONG,
+                        "limit.http-output",
+                        "the reply would have more than the %d bytes of limit.http-output",
+                        longestReply);
             }
         }
 

@@ -195,6 +195,22 @@ class RequestMemoryTest {
     }
 
     @Test
+    void refusedReplyOfAnUpdateSaysThatItHasHappened() throws Exception {
+        var path = "objects/0/sequence/grown";
+        post(path, "{'insert_text': [0, '%s']}".formatted("x".repeat(VALUE)));
+        var clock = node.view().clock();
+        var update = HttpRequest.BodyPublishers.ofString("{\"insert_text\": [0, \"y\"]}");
+        var got =
+                client.send(
+                        request(path).POST(update).build(), HttpResponse.BodyHandlers.ofString());
+
+        assertRefused(got, 507, "heap");
+        assertThat(node.view().clock()).isNotEqualTo(clock);
+        assertThat(got.body()).contains("\"happened\":true", "the update has happened, but");
+        assertThat(get(path).body()).contains("too-long").doesNotContain("happened");
+    }
+
+    @Test
     void valuesUpToTheLimitComeBackAsTheyWere() throws Exception {
         var binary = new byte[VALUE];
         Arrays.fill(binary, (byte) 0xED);

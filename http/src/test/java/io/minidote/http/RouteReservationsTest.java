@@ -219,6 +219,11 @@ class RouteReservationsTest {
                 }
                 assertThat(got.statusCode()).isIn(413, 507);
                 assertThat(got.body()).contains("bytes of heap");
+                assertThat(got.body().contains("\"happened\":true"))
+                        .isEqualTo(
+                                !node.inner().view().clock().equals(clock)
+                                        || sample.route().equals("commands")
+                                                && got.statusCode() == 507);
                 // 507 refuses only the reply, and so says that an update has happened.
                 if (got.statusCode() == 413 || sample.method().equals("GET")) {
                     assertThat(node.inner().view().clock()).isEqualTo(clock);
