@@ -4,7 +4,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// The lock of a queue that one thread takes from, and the signal that wakes this thread.
-public final class ConsumerLock {
+public final class ConsumerLock implements AutoCloseable {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition signal = lock.newCondition();
@@ -12,15 +12,20 @@ public final class ConsumerLock {
     /// Whether the consumer has been woken since it last waited.
     private boolean woken;
 
-    public void lock() {
+    /// Takes the lock until the result is closed.
+    public ConsumerLock hold() {
         lock.lock();
+        return this;
     }
 
-    public void lockInterruptibly() throws InterruptedException {
+    public ConsumerLock holdInterruptibly() throws InterruptedException {
         lock.lockInterruptibly();
+        return this;
     }
 
-    public void unlock() {
+    /// Releases the lock.
+    @Override
+    public void close() {
         lock.unlock();
     }
 

@@ -68,8 +68,7 @@ public final class SendQueue {
     public boolean offer(Bytes message, Priority priority) {
         var cost = (long) message.length() + OVERHEAD;
         var reserve = priority == Priority.BULK ? 0 : capacity / 8;
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             if (closed || bytes + cost - reserve > capacity) {
                 refused++;
                 gap = gap < 0 ? offered : gap;
@@ -81,31 +80,25 @@ public final class SendQueue {
                 lock.wake();
             }
             return true;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Takes the next messages without waiting: as many as have `limit` bytes together, overhead
     /// included, or a single larger one, or none. They come from one lane, unless all fit.
     public List<Bytes> take(int limit) {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             if (bytes <= limit) {
                 return takeAll(limit);
             }
             var first = inOrder.stream().filter(lane -> !lane.isEmpty()).findFirst();
             return take(first.orElseThrow(), limit);
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Takes all messages in the order of their offers, if they have no more than `limit` bytes
     /// together; else none.
     public List<Bytes> takeAll(int limit) {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             var taken = new ArrayList<Bytes>();
             while (bytes > 0 && bytes <= limit) {
                 var oldest = inOrder.getFirst();
@@ -115,18 +108,13 @@ public final class SendQueue {
                 taken.add(remove(oldest));
             }
             return taken;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// As [#take(int)], from one lane.
     public List<Bytes> take(Priority priority, int limit) {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return take(lane(priority), limit);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -152,27 +140,21 @@ public final class SendQueue {
 
     /// The length of the first message of a lane; -1 if it is empty.
     public int firstLength(Priority priority) {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             var first = lane(priority).peekFirst();
             return first == null ? -1 : first.message().length();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// True once after a refusal, when all messages before it have been taken. If the sender were
     /// told earlier, it would repeat messages that still wait here.
     public boolean reachedGap() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             if (gap < 0 || inOrder.stream().anyMatch(lane -> firstNumber(lane) < gap)) {
                 return false;
             }
             gap = -1;
             return true;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -183,9 +165,7 @@ public final class SendQueue {
 
     /// The same for a consumer that takes nothing from the lanes after `last`.
     public void await(long nanos, Priority last) throws InterruptedException {
-        lock.lock();
-        try {
-            awaited = last;
+        try (var _ = lock.hold()) { try { awaited = last;
             var isEmpty =
                     bytes == 0
                             || Stream.of(Priority.values())
@@ -194,27 +174,20 @@ public final class SendQueue {
             lock.await(isEmpty && !closed ? nanos : 0);
         } finally {
             awaited = null;
-            lock.unlock();
-        }
+            } }
     }
 
     /// Returns after a nudge, once closed, or when the time is over, even if the queue is empty.
     public void pause(long nanos) throws InterruptedException {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             lock.await(closed ? 0 : nanos);
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Ends the wait of the thread that takes, or its next one.
     public void nudge() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             lock.wake();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -222,54 +195,39 @@ public final class SendQueue {
     ///
     /// @return how many messages that were
     public int clear() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             var forgotten = inOrder.stream().mapToInt(ArrayDeque::size).sum();
             inOrder.forEach(ArrayDeque::clear);
             bytes = 0;
             return forgotten;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Forgets what waits and takes nothing more.
     public void close() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             closed = true;
             inOrder.forEach(ArrayDeque::clear);
             bytes = 0;
             lock.wake();
-        } finally {
-            lock.unlock();
         }
     }
 
     public boolean closed() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return closed;
-        } finally {
-            lock.unlock();
         }
     }
 
     public long bytes() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return bytes;
-        } finally {
-            lock.unlock();
         }
     }
 
     public long refused() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return refused;
-        } finally {
-            lock.unlock();
         }
     }
 }

@@ -390,7 +390,7 @@ public final class Archive {
         return draft;
     }
 
-    private interface DiskWork {
+    interface DiskWork {
         void run() throws IOException;
     }
 

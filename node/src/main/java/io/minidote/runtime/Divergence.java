@@ -39,13 +39,8 @@ public record Divergence(ReplicaId of, long common, ReplicaId copy) {
         if (!disk.list().contains(FILE)) {
             return Optional.empty();
         }
-        try (var file = disk.open(FILE)) {
-            var bytes = ByteBuffer.allocate((int) file.size());
-            file.read(0, bytes);
-            var common = Long.parseLong(new String(bytes.array(), StandardCharsets.US_ASCII));
-            return Optional.of(
-                    new Divergence(of, common, new ReplicaId(of.name(), ~next.incarnation())));
-        }
+        var common = Long.parseLong(new String(disk.read(FILE).array(), StandardCharsets.US_ASCII));
+        return Optional.of(new Divergence(of, common, new ReplicaId(of.name(), ~next.incarnation())));
     }
 
     /// A later transaction of the copy, with the name of the copy.

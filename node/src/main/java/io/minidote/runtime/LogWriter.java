@@ -268,13 +268,7 @@ public final class LogWriter {
     /// Lets the housekeeping make room for a peer's state of about this size.
     void expectState(long bytes) {
         var incarnation = current.get();
-        housekeeping.execute(() -> {
-            try {
-                archive.expectState(incarnation, gateway.view().stable(), bytes);
-            } catch (IOException | RuntimeException broken) {
-                failed.accept(incarnation, broken);
-            }
-        });
+        housekeeping.execute(() -> runOrFail(incarnation, () -> archive.expectState(incarnation, gateway.view().stable(), bytes)));
     }
 
     // --- meanwhile
@@ -326,11 +320,7 @@ public final class LogWriter {
                 housekeeping.schedule(
                         () -> {
                             var incarnation = current.get();
-                            try {
-                                lookAfterRoom(incarnation);
-                            } catch (IOException | RuntimeException broken) {
-                                failed.accept(incarnation, broken);
-                            }
+                            runOrFail(incarnation, () -> lookAfterRoom(incarnation));
                             lookAfterSpare();
                         },
                         again.toMillis(),
@@ -401,8 +391,12 @@ public final class LogWriter {
 
     private void syncNow() {
         var incarnation = current.get();
+        runOrFail(incarnation, () -> sync(incarnation));
+    }
+
+    private void runOrFail(Incarnation incarnation, Archive.DiskWork work) {
         try {
-            sync(incarnation);
+            work.run();
         } catch (IOException | RuntimeException broken) {
             failed.accept(incarnation, broken);
         }

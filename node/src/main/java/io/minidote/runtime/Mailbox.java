@@ -94,8 +94,7 @@ public final class Mailbox {
     public Offer offer(Input.Request request) {
         var count = request instanceof Input.Updates updates ? updates.batch().size() : 1;
         var isBrief = isBrief(request);
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             if (closed) {
                 return Offer.CLOSED;
             }
@@ -107,8 +106,6 @@ public final class Mailbox {
             }
             line.add(new Mail.Request(request, count, isBrief));
             return Offer.TAKEN;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -134,28 +131,21 @@ public final class Mailbox {
 
     /// Whether there is something that needs a turn.
     boolean isUrgent() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return !line.isEmpty() || mails.size() > patient;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Whether there is a request, or an input from the node itself.
     boolean hasMoreThanMessages() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return !line.isEmpty() || mails.size() > messages;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Whether there is something beside a few small updates and reports of peers.
     boolean hasMoreThanFewUpdates() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             if (!line.isEmpty() || bytes > FEW_BYTES / 2) {
                 return true;
             }
@@ -166,8 +156,6 @@ public final class Mailbox {
                 }
             }
             return false;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -182,26 +170,20 @@ public final class Mailbox {
     /// Whether there are only a few requests, all of them brief, and a few small messages, and the
     /// latest takes had few requests too.
     boolean hasOnlyFewAndBrief() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return lasting == 0
                     && leftToLoop == 0
                     && line.isBrief()
                     && line.requests() <= FEW
                     && bytes <= FEW_BYTES
                     && messages == mails.size();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Whether three quarters of the room for requests are taken.
     public boolean isCrowded() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return line.isCrowded();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -259,8 +241,7 @@ public final class Mailbox {
     }
 
     private void offer(Input.Received message, int length, boolean canWait) {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             var from = message.envelope().from();
             var mine = held.getOrDefault(from, 0L);
             var isRaft = message.envelope().message() instanceof PeerMessage.Consensus;
@@ -271,18 +252,13 @@ public final class Mailbox {
                 hasUrgentBehind |= bytes > BACKLOG_BYTES && !isBulk(message);
                 add(new Mail.Message(message, length, System.nanoTime(), canWait));
             }
-        } finally {
-            lock.unlock();
         }
     }
 
     void put(int incarnation, Input input) {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             add(new Mail.Event(incarnation, input));
             lock.wake();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -312,11 +288,8 @@ public final class Mailbox {
 
     /// Wakes the consumer, or makes its next `take` return at once, even if the mailbox is empty.
     public void nudge() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             lock.wake();
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -324,11 +297,8 @@ public final class Mailbox {
     ///
     /// @return false if the time is over
     boolean await(long nanos) throws InterruptedException {
-        lock.lockInterruptibly();
-        try {
+        try (var _ = lock.holdInterruptibly()) {
             return lock.await(nanos);
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -342,8 +312,7 @@ public final class Mailbox {
     /// @param most the maximum of messages, and that for [RequestLine#take]
     /// @param mostBytes how many bytes of messages at most, unless one is larger
     List<Mail> take(int most, long mostBytes) {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             if (hasUrgentBehind) {
                 hasUrgentBehind = false;
                 moveUrgentAhead();
@@ -354,8 +323,6 @@ public final class Mailbox {
                 lock.wake();
             }
             return taken;
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -385,8 +352,7 @@ public final class Mailbox {
     ///
     /// @param handled the other mail of that turn
     void putBack(List<Mail> left, List<Mail> handled) {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             for (var mail : left.reversed()) {
                 if (mail.isOfClient()) {
                     line.putBack(mail);
@@ -398,23 +364,18 @@ public final class Mailbox {
             line.noteServed(handled);
             leftToLoop = AFTER_MANY;
             lock.wake();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Keeps the mail of a request's client back, or lets it continue.
     void pause(Mail request, boolean pauses) {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             if (pauses) {
                 line.pause(request);
             } else {
                 line.resume(request);
                 lock.wake();
             }
-        } finally {
-            lock.unlock();
         }
     }
 
@@ -445,98 +406,71 @@ public final class Mailbox {
 
     /// Takes everything if [#hasOnlyFewAndBrief] still holds, else nothing.
     List<Mail> takeFewAndBrief() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return hasOnlyFewAndBrief() ? take(Integer.MAX_VALUE, FEW_BYTES) : List.of();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Takes everything that has come.
     List<Mail> drain() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             var all = takeMessages(Integer.MAX_VALUE, Long.MAX_VALUE);
             line.takeAll(all);
             return all;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Takes all mail of clients.
     List<Mail> drainRequests() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             var all = new ArrayList<Mail>();
             line.takeAll(all);
             return all;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Takes no more requests.
     void close() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             closed = true;
             lock.wake();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// The names of the peers whose messages wait here in a backlog.
     List<String> backlogged() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return bytes > BACKLOG_BYTES
                     ? held.keySet().stream().map(ReplicaId::name).toList()
                     : List.of();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// How many requests wait.
     public int requests() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return line.requests();
-        } finally {
-            lock.unlock();
         }
     }
 
     /// How many bytes of messages wait.
     public long bytes() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return bytes;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// Counts a message for which the process had no memory.
     public void countDropped() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             dropped++;
-        } finally {
-            lock.unlock();
         }
     }
 
     /// How many messages did not fit.
     public long dropped() {
-        lock.lock();
-        try {
+        try (var _ = lock.hold()) {
             return dropped;
-        } finally {
-            lock.unlock();
         }
     }
 }

@@ -69,11 +69,6 @@ final class OutsideChunks implements Chunks {
         return chunk;
     }
 
-    /// The memory that the JVM has taken for chunks, and for other buffers outside the heap.
-    static long used() {
-        return Jvm.used();
-    }
-
     private synchronized void noteRefusal() {
         if (!wasRefused) {
             wasRefused = true;
