@@ -65,10 +65,7 @@ public record StoredIndex(boolean isAlias, Bytes bucket, Bytes name) {
     /// @param stored the keys of [#BUCKET]
     public static List<StoredIndex> all(Bucket stored) {
         var keys = new TreeSet<Bytes>();
-        var place = 0L;
-        do {
-            place = stored.walk(place, 1_000, (key, _) -> keys.add(key));
-        } while (place != 0);
+        stored.forEach(_ -> true, (key, _) -> keys.add(key));
         return keys.stream().flatMap(key -> at(key).stream()).toList();
     }
 

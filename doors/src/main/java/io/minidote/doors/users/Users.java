@@ -42,8 +42,6 @@ public final class Users implements AutoCloseable {
 
     private static final Bytes DELETED = Bytes.of("deleted");
 
-    /// How many keys are looked at in one step through the bucket.
-    private static final int STEP = 1_000;
 
     private final KnownCommands known;
 
@@ -151,17 +149,7 @@ public final class Users implements AutoCloseable {
     public SortedMap<Bytes, User> all(UserData data) {
         var all = new TreeMap<Bytes, User>();
         find(data, DEFAULT).ifPresent(user -> all.put(DEFAULT, user));
-        var place = 0L;
-        do {
-            place =
-                    data.bucket(BUCKET)
-                            .walk(
-                                    place,
-                                    STEP,
-                                    (name, _) ->
-                                            find(data, name)
-                                                    .ifPresent(user -> all.put(name, user)));
-        } while (place != 0);
+        data.bucket(BUCKET).forEach(_ -> true, (name, _) -> find(data, name).ifPresent(user -> all.put(name, user)));
         return Collections.unmodifiableSortedMap(all);
     }
 

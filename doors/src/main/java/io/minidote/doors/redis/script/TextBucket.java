@@ -15,8 +15,6 @@ import java.util.TreeMap;
 /// after a restart.
 record TextBucket(Bytes bucket) {
 
-    /// How many keys are looked at in one step through the bucket.
-    private static final int STEP = 1_000;
 
     private Key<LastWriterWinsRegister, Operation, Operation> key(Bytes name) {
         return new Key<>(bucket, name, LastWriterWinsRegister.TYPE);
@@ -37,17 +35,7 @@ record TextBucket(Bytes bucket) {
 
     SortedMap<Bytes, Bytes> all(ReadContext context) {
         var all = new TreeMap<Bytes, Bytes>();
-        var place = 0L;
-        do {
-            place =
-                    context.bucket(bucket)
-                            .walk(
-                                    place,
-                                    STEP,
-                                    (name, _) ->
-                                            find(context, name)
-                                                    .ifPresent(text -> all.put(name, text)));
-        } while (place != 0);
+        context.bucket(bucket).forEach(_ -> true, (name, _) -> find(context, name).ifPresent(text -> all.put(name, text)));
         return Collections.unmodifiableSortedMap(all);
     }
 }
