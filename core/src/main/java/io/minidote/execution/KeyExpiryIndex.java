@@ -223,7 +223,7 @@ public final class KeyExpiryIndex {
 
     /// The keys that expire up to `millis`, the earliest first, at most `most`.
     public List<Location> upTo(long millis, int most) {
-        return entries.ceiling(LEFT_OVER) > millis ? List.of() : find(LEFT_OVER, millis, most);
+        return entries.ceiling(LEFT_OVER) > millis ? List.of() : find(entries, LEFT_OVER, millis, most, _ -> true);
     }
 
     /// The keys of some buckets with a time from `from` to `upTo`: the deferred ones, then the
@@ -235,10 +235,6 @@ public final class KeyExpiryIndex {
         var found = find(deferred, from, upTo, most, wanted);
         found.addAll(find(entries, from, upTo, most - found.size(), wanted));
         return found;
-    }
-
-    private List<Location> find(long from, long upTo, int most) {
-        return find(entries, from, upTo, most, _ -> true);
     }
 
     private List<Location> find(

@@ -249,8 +249,4 @@ public final class NewNames {
     public void keep(VectorClock known) {
         this.known = known;
     }
-
-    int size() {
-        return spans.stream().mapToInt(span -> span.came().size() + span.went().size()).sum();
-    }
 }

@@ -6,7 +6,6 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -148,7 +147,7 @@ sealed interface Message {
                             in.readClock(),
                             in.readCounter(),
                             in.readCounter(),
-                            readCommands(in));
+                            in.readAll("commands", () -> readCommand(in)));
             case TURN -> new Turn(in.readCounter());
             case OFFER -> new Offer(in.readBytes());
             case CONFIRM -> new Confirm(in.readClock());
@@ -161,11 +160,7 @@ sealed interface Message {
         };
     }
 
-    private static List<Optional<Bytes>> readCommands(CausalReader in) {
-        var commands = new ArrayList<Optional<Bytes>>();
-        for (var left = in.readCount("commands"); left > 0; left--) {
-            commands.add(in.readBoolean() ? Optional.of(in.readBytes()) : Optional.empty());
-        }
-        return commands;
+    private static Optional<Bytes> readCommand(CausalReader in) {
+ return in.readBoolean() ? Optional.of(in.readBytes()) : Optional.empty();
     }
 }

@@ -291,7 +291,7 @@ public final class Donor {
             var transfer = new Transfer(nextNumber++, by, saved.view().clock(), meter, now);
             transfers.put(by, transfer);
             keptLog.begin(by, saved);
-            note("sending the state to " + by);
+            context.note("sending the state to " + by);
             context.hold(new Action.WriteState(transfer.number, saved));
             tellProgress(transfer);
             read(transfer);
@@ -375,7 +375,7 @@ public final class Donor {
         } else if (isSilent(transfer, isCovered ? SILENT : patience(transfer))) {
             abandon(transfer, "the receiver is silent");
         } else if (transfer.meter.tick(now)) {
-            note("sending the state to %s: %s".formatted(transfer.to, status(transfer).text()));
+            context.note("sending the state to %s: %s".formatted(transfer.to, status(transfer).text()));
         }
     }
 
@@ -394,13 +394,13 @@ public final class Donor {
     private void complete(Transfer transfer) {
         whole++;
         transfer.meter.advanceTo(transfer.meter.total());
-        note("sent the state to %s: %s".formatted(transfer.to, transfer.meter.summary(now)));
+        context.note("sent the state to %s: %s".formatted(transfer.to, transfer.meter.summary(now)));
         keptLog.sent(transfer.to, now);
         end(transfer);
     }
 
     private void abandon(Transfer transfer, String why) {
-        note(
+        context.note(
                 "the transfer to %s has ended after %s: %s"
                         .formatted(transfer.to, transfer.meter.summary(now), why));
         keptLog.abandon(transfer.to);
@@ -410,9 +410,5 @@ public final class Donor {
     private void end(Transfer transfer) {
         transfers.remove(transfer.to);
         context.hold(new Action.EndState(transfer.number));
-    }
-
-    private void note(String text) {
-        context.emit(new Action.Note(text));
     }
 }

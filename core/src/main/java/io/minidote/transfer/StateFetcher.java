@@ -349,7 +349,7 @@ public final class StateFetcher {
             }
             fetch.number = state.transfer();
             attemptBegan = now; // the wait for the donor was no work, and earns no rest
-            note("fetching the state of " + from);
+            context.note("fetching the state of " + from);
             open(fetch, false);
         }
         if (state.index() < fetch.next
@@ -398,7 +398,7 @@ public final class StateFetcher {
     private void arrived(Fetch fetch) {
         fetch.step = Step.LOADING;
         fetch.meter.expect(fetch.meter.bytes());
-        note("fetched the state of %s: %s".formatted(fetch.donor, fetch.meter.summary(now)));
+        context.note("fetched the state of %s: %s".formatted(fetch.donor, fetch.meter.summary(now)));
         if (!fetch.isResumable()) {
             ask(fetch); // such a donor holds a view until the last chunk is acknowledged
         }
@@ -492,7 +492,7 @@ public final class StateFetcher {
     /// Ends the attempt because the complete state may not be merged.
     public void discard(String reason) {
         if (current != null) {
-            note("the state of %s is not merged: %s".formatted(current.donor, reason));
+            context.note("the state of %s is not merged: %s".formatted(current.donor, reason));
         }
         done();
     }
@@ -518,7 +518,7 @@ public final class StateFetcher {
             ReplicaId donor, VectorClock clock, String reason, Cause cause, Duration took) {
         var remedy = cause == Cause.DISK_FULL ? "; give the disk more room" : "";
         var why = "the state of %s does not fit: %s%s".formatted(donor, reason, remedy);
-        note(why);
+        context.note(why);
         failures++;
         failure = Optional.of(why);
         refusal = Optional.of(new Misfit(donor, clock, cause, why));
@@ -539,7 +539,7 @@ public final class StateFetcher {
 
     private void end(Fetch fetch, String why) {
         if (fetch.number != 0 || !failure.equals(Optional.of(why))) {
-            note(why);
+            context.note(why);
         }
         failures++;
         failure = Optional.of(why);
@@ -566,7 +566,7 @@ public final class StateFetcher {
             return;
         }
         if (fetch.isInterrupted() && fetch.clock.filter(context.delivered()::covers).isPresent()) {
-            note("the state of %s is no longer needed".formatted(fetch.donor));
+            context.note("the state of %s is no longer needed".formatted(fetch.donor));
             done();
         } else if (fetch.step == Step.FOUND) {
             if (now.isAfter(fetch.waitsSince.plus(intervals(TransferMeter.KEPT)))) {
@@ -574,7 +574,7 @@ public final class StateFetcher {
             }
         } else {
             if (fetch.meter.tick(now)) {
-                note("fetching the state of %s: %s".formatted(fetch.donor, fetch.status().text()));
+                context.note("fetching the state of %s: %s".formatted(fetch.donor, fetch.status().text()));
             }
             if (fetch.step == Step.RECEIVING
                     && !isLagging(fetch)
@@ -616,12 +616,8 @@ public final class StateFetcher {
     }
 
     private void noteResumed(Fetch fetch) {
-        note(
+        context.note(
                 "the transfer from %s continues at %s"
                         .formatted(fetch.donor, Status.Transfer.size(fetch.meter.bytes())));
-    }
-
-    private void note(String text) {
-        context.emit(new Action.Note(text));
     }
 }

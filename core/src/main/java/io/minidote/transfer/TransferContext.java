@@ -31,4 +31,9 @@ public interface TransferContext {
 
     /// Whether the log has no room for updates.
     boolean isDiskFull();
+
+    /// Writes a line to the node's log.
+    default void note(String text) {
+        emit(new Action.Note(text));
+    }
 }

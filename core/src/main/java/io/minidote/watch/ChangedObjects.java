@@ -3,8 +3,6 @@ package io.minidote.watch;
 import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import io.minidote.crdt.Crdt;
-import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Key;
 import io.minidote.execution.ChangeListener;
@@ -76,15 +74,10 @@ public record ChangedObjects(Bytes bytes) {
             in.returnTo(from + length);
             if (hashes.test(bytes.hashCode(from, from + length))) {
                 var type = DataTypes.numbered(head >>> FLAG_BITS).orElseThrow();
-                objects.add(key(bucket, bytes.slice(from, from + length), type));
+                objects.add(new Key<>(bucket, bytes.slice(from, from + length), type));
             }
         }
         return objects;
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(
-            Bytes bucket, Bytes key, DataType<S, O, E> type) {
-        return new Key<>(bucket, key, type);
     }
 
     /// Collects the objects of one transaction after the other.

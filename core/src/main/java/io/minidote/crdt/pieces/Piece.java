@@ -215,11 +215,7 @@ public record Piece(List<Field<?, ?, ?>> path, Verb verb, List<Bytes> words) {
             path.add(new Field<>(name, type));
         }
         var verb = Verb.values()[(int) in.readVarint(Verb.CLAIM.ordinal(), "a verb")];
-        var words = new ArrayList<Bytes>();
-        for (var left = in.readCount("words"); left > 0; left--) {
-            words.add(in.readBytes());
-        }
-        var piece = new Piece(path, verb, words);
+        var piece = new Piece(path, verb, in.readAll("words", in::readBytes));
         if (!piece.isValid()) {
             throw in.malformed(start, "an operation of its type", verb.name());
         }
