@@ -2,7 +2,6 @@ package io.minidote.doors.users;
 
 import io.minidote.base.Bytes;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
@@ -30,14 +29,7 @@ final class FailedLogins {
     private final LongSupplier nanos;
 
     private final Map<String, Recent> byAddress =
-            new LinkedHashMap<>(16, 0.75f, true) {
-                private static final long serialVersionUID = 1;
-
-                @Override
-                protected boolean removeEldestEntry(Map.Entry<String, Recent> eldest) {
-                    return size() > MOST_ADDRESSES;
-                }
-            };
+            Logins.recent(MOST_ADDRESSES);
 
     /// Since the last log line.
     private final Map<String, Integer> untold = new TreeMap<>();

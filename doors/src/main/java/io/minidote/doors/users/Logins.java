@@ -1,5 +1,6 @@
 package io.minidote.doors.users;
 
+import io.minidote.base.Fingerprint;
 import io.minidote.base.Bytes;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
@@ -71,7 +72,7 @@ final class Logins implements AutoCloseable {
         late.allowCoreThreadTimeOut(true);
     }
 
-    private static <K, V> Map<K, V> recent(int most) {
+    static <K, V> Map<K, V> recent(int most) {
         return new LinkedHashMap<>(16, 0.75f, true) {
             private static final long serialVersionUID = 1;
 
@@ -195,7 +196,7 @@ final class Logins implements AutoCloseable {
     }
 
     private static String digest(Bytes password) {
-        return HexFormat.of().formatHex(PasswordHash.sha256(password.toArray()));
+        return HexFormat.of().formatHex(Fingerprint.sha256().digest(password.toArray()));
     }
 
     private byte[] mac(String digest) {

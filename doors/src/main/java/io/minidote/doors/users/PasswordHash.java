@@ -3,7 +3,6 @@ package io.minidote.doors.users;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -65,14 +64,6 @@ record PasswordHash(int rounds, String salt, String hash) {
                 && MessageDigest.isEqual(
                         hash.getBytes(StandardCharsets.US_ASCII),
                         other.hash.getBytes(StandardCharsets.US_ASCII));
-    }
-
-    static byte[] sha256(byte[] bytes) {
-        try {
-            return MessageDigest.getInstance("SHA-256").digest(bytes);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("each JDK has SHA-256", impossible);
-        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.minidote.doors.users;
 
+import io.minidote.base.Fingerprint;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.MultiValueRegister;
@@ -180,10 +181,8 @@ public final class Users implements AutoCloseable {
     private static String salt(View view, Bytes name) {
         var members = view.membership().members();
         var cluster = members.isEmpty() ? "" : members.first().toString();
-        var hash =
-                PasswordHash.sha256(
-                        ("minidote " + cluster + " " + RuleText.of(name))
-                                .getBytes(java.nio.charset.StandardCharsets.ISO_8859_1));
+        var seed = RuleText.bytes("minidote " + cluster + " " + RuleText.of(name));
+var hash = Fingerprint.sha256().digest(seed.toArray());
         return HexFormat.of().formatHex(hash, 0, 16);
     }
 

@@ -88,12 +88,7 @@ public record Portion(boolean continues, List<Piece> pieces) {
     }
 
     private static Portion readPieces(ByteReader in) {
-        var continues = in.readBoolean();
-        var pieces = new ArrayList<Piece>();
-        for (var left = in.readCount("pieces"); left > 0; left--) {
-            pieces.add(Piece.read(in));
-        }
-        return new Portion(continues, pieces);
+        return new Portion(in.readBoolean(), in.readAll("pieces", () -> Piece.read(in)));
     }
 
     public Bytes write() {
@@ -105,8 +100,7 @@ public record Portion(boolean continues, List<Piece> pieces) {
         var out = new ByteWriter();
         out.writeByte(MARK);
         out.writeBoolean(continues);
-        out.writeVarint(pieces.size());
-        pieces.forEach(piece -> piece.write(out));
+        out.writeAll(pieces, piece -> piece.write(out));
         return Seal.before(out.toParts());
     }
 

@@ -187,17 +187,13 @@ public final class Outgoing {
     /// @param isWanted asked on the event loop before the message is written. A client that has
     ///   ended its subscription by then would take the message for a reply.
     public void hear(Answer answer, long bytes, BooleanSupplier isWanted) {
-        hear(new Message(answer, bytes, false, isWanted));
+        hear(answer, bytes, false, isWanted);
     }
 
     /// @param inTurn whether the message must not overtake replies
     public void hear(Answer answer, long bytes, boolean inTurn, BooleanSupplier isWanted) {
-        hear(new Message(answer, bytes, inTurn, isWanted));
-    }
-
-    private void hear(Message message) {
-        messages.add(message);
-        untaken.waits(message.bytes());
+        messages.add(new Message(answer, bytes, inTurn, isWanted));
+untaken.waits(bytes);
         if (untaken.bytes() > door.options().limits().clientOutput()) {
             door.counters().answersTooLong.increment();
             client.connected().close();

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.client;
 
+import java.util.function.Function;
 import io.minidote.budget.HeapFull;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Errors;
@@ -326,6 +327,18 @@ public final class ReplyQueue {
     public void addBarrier(Pending waiting) {
         add(waiting);
         raiseBarrier();
+    }
+
+    /// Adds a barrier that lasts until the returned consumer gets a result.
+    public <T> Pending.Waiting<T> barrier(Function<T, Answer> meaning) {
+        var waiting = waiting(meaning);
+        addBarrier(waiting);
+        return waiting;
+    }
+
+    /// A reply that lifts the barrier when its result has arrived.
+    public <T> Pending.Waiting<T> waiting(Function<T, Answer> meaning) {
+        return new Pending.Waiting<>(client.replyMode().protocol(), result -> liftBarrier(meaning.apply(result)), client::wake);
     }
 
     private void raiseBarrier() {

@@ -86,4 +86,9 @@ public interface ReadContext extends UserData {
     static ReadContext of(Writing writing) {
         return writing instanceof Attempt attempt ? attempt : new Attempt(writing);
     }
+
+    /// Reads a view at its own time, so that nothing expires meanwhile.
+    static ReadContext atTimeOf(View view) {
+        return of(view, view.time()::instant);
+    }
 }

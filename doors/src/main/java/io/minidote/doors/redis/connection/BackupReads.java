@@ -251,7 +251,7 @@ public final class BackupReads {
 
         Answer next() {
             var view = views.get();
-            var context = ReadContext.of(view, () -> view.time().instant());
+            var context = ReadContext.atTimeOf(view);
             var found = new ArrayList<Answer>();
             var bytes = 0L;
             while (bytes < Math.min(REPLY_BYTES, largest)

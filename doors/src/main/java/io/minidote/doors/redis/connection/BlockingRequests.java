@@ -155,7 +155,7 @@ public final class BlockingRequests {
             return;
         }
         var waiting =
-                waiting((Response response) -> {
+                replyQueue.waiting((Response response) -> {
                     if (response instanceof Response.Covered(var view)) {
                         session.saw(view.clock());
                     }
@@ -187,7 +187,7 @@ public final class BlockingRequests {
                     var replica = client.replica();
                     var clock = until.clock();
                     var waiting =
-                            waiting((Response response) -> {
+                            replyQueue.waiting((Response response) -> {
                                 if (response instanceof Response.Covered) {
                                     session.saw(clock);
                                     client.clientInfo().bringsClock = true;
@@ -215,11 +215,9 @@ public final class BlockingRequests {
         replyQueue.whenAlone(() -> {
             var replica = client.replica();
             var waiting =
-                    waiting((Response response) ->
-                            response instanceof Response.Opened opened
+                    replyQueue.barrier((Response response) -> response instanceof Response.Opened opened
                                     ? begin.apply(opened)
                                     : answer(response));
-            replyQueue.addBarrier(waiting);
             replica.open(
                     until.clock().join(session.seen()),
                     Instant.now().plus(until.patience()),
@@ -264,9 +262,7 @@ public final class BlockingRequests {
     public void at(Request request) {
         switch (PointInTimeRead.of(request, exports)) {
             case PointInTimeRead.Wrong(var why) -> replyQueue.reply(why);
-            case PointInTimeRead.Question(var then, var scope, var meaning) -> {
-                var waiting =
-                        waiting((Response response) -> {
+            case PointInTimeRead.Question(var then, var scope, var meaning) -> { var waiting = replyQueue.barrier((Response response) -> {
                             if (response instanceof Response.Covered(var view)) {
                                 session.saw(view.clock());
                                 try (var _ = Charges.open()) {
@@ -275,7 +271,6 @@ public final class BlockingRequests {
                             }
                             return answer(response);
                         });
-                replyQueue.addBarrier(waiting);
                 var deadline = Instant.now().plus(client.door().options().sessionTimeout());
                 client.replica().earlier(then, scope, deadline, waiting);
             }
@@ -296,7 +291,7 @@ public final class BlockingRequests {
         var clock = session.wrote();
         var replica = client.replica();
         var waiting =
-                waiting((Response response) ->
+                replyQueue.waiting((Response response) ->
                         switch (response) {
                             case Response.Acknowledged(var have) -> answer.apply(have);
                             case Response.Stopped _ -> client.endWithoutReply();
@@ -340,17 +335,14 @@ public final class BlockingRequests {
                         request,
                         2,
                         have ->
-                                new Answer.Many(
-                                        List.of(Answer.number(here), Answer.number(have)))));
+                                Answer.many(Answer.number(here), Answer.number(have))));
     }
 
     /// Lets later requests wait for the reply to the current one.
     ///
     /// @return takes that reply, on any thread
     public Consumer<Answer> barrier() {
-        var waiting = waiting((Answer answer) -> answer);
-        replyQueue.addBarrier(waiting);
-        return waiting;
+        return replyQueue.barrier((Answer answer) -> answer);
     }
 
     /// DEBUG SLEEP
@@ -425,23 +417,13 @@ public final class BlockingRequests {
     }
 
     private void administer(List<Bytes> words, UnaryOperator<Answer> meaning) {
-        var waiting = waiting(meaning);
-        replyQueue.addBarrier(waiting);
-        client.door().admin().run(words, waiting);
+        client.door().admin().run(words, replyQueue.barrier(meaning));
     }
 
     /// @param timeOut answers it as if its time limit had passed
     private void await(Pending.Waiting<Response> waiting, Runnable timeOut) {
         replyQueue.addBlocked(waiting, () -> awaiting = Optional.empty());
         awaiting = Optional.of(new Awaited(waiting, timeOut));
-    }
-
-    /// A request that is answered by [Pending.Waiting#accept], which lets the later ones begin.
-    private <T> Pending.Waiting<T> waiting(Function<T, Answer> meaning) {
-        return new Pending.Waiting<>(
-                client.replyMode().protocol(),
-                come -> replyQueue.liftBarrier(meaning.apply(come)),
-                client::wake);
     }
 
     /// The reply to a wait that was in vain.

@@ -53,8 +53,7 @@ final class ConnectionGate {
     /// Whether a command has to [#await]. `PING`, `INFO` and administration never do, and neither
     /// does a command that gets LOADING during a start.
     boolean holds(Command command) {
-        return command.waitsForData()
-                && !(command.action() instanceof Command.Action.Talk)
+        return RequestChecks.usesData(command)
                 && !isAdmitted()
                 && client.login().hasEntered()
                 && (failover.isDraining()

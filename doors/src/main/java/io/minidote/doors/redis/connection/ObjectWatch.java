@@ -9,7 +9,6 @@ import io.minidote.doors.redis.access.Login;
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
 import io.minidote.doors.redis.client.DoorContext;
-import io.minidote.doors.redis.client.Pending;
 import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Errors;
@@ -154,12 +153,7 @@ public final class ObjectWatch {
         told = Optional.of(here);
         var door = client.door();
         var silent = client.replyMode().protocol() == RespWriter.SILENCE;
-        var waiting =
-                new Pending.Waiting<Response>(
-                        client.replyMode().protocol(),
-                        response -> replyQueue.liftBarrier(begun(here, response)),
-                        client::wake);
-        replyQueue.addBarrier(waiting);
+        var waiting = replyQueue.barrier((Response response) -> begun(here, response));
         client.replica()
                 .watch(
                         wish.what(),

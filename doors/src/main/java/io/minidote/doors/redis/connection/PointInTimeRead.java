@@ -114,6 +114,6 @@ sealed interface PointInTimeRead {
         return new Question(
                 then,
                 scope,
-                view -> reading.answer(ReadContext.of(view, () -> view.time().instant()), request));
+                view -> reading.answer(ReadContext.atTimeOf(view), request));
     }
 }

@@ -2,7 +2,6 @@ package io.minidote.doors.redis.connection;
 
 import io.minidote.doors.redis.client.Client;
 import io.minidote.doors.redis.client.ClientSession;
-import io.minidote.doors.redis.client.Pending;
 import io.minidote.doors.redis.client.ReplyQueue;
 import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.ReadContext;
@@ -33,15 +32,9 @@ final class PreparedReads {
                     };
             if (context.isDone()) {
                 replyQueue.reply(answer.apply(context.join()));
-                return;
-            }
-            var waiting =
-                    new Pending.Waiting<>(
-                            client.replyMode().protocol(),
-                            answer.andThen(replyQueue::liftBarrier),
-                            client::wake);
-            replyQueue.addBarrier(waiting);
-            var _ = context.thenAccept(waiting);
+                } else {
+var _ = context.thenAccept(replyQueue.barrier(answer));
+}
         });
     }
 }

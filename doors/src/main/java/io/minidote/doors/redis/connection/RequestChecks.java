@@ -133,7 +133,7 @@ final class RequestChecks {
                 && !command.has(Trait.FOR_PROVISIONAL_LOGINS, session.readContext(), request);
     }
 
-    private static boolean usesData(Command command) {
+    static boolean usesData(Command command) {
         return command.waitsForData() && !(command.action() instanceof Action.Talk);
     }
 

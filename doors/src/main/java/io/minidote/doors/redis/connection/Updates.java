@@ -374,8 +374,7 @@ public final class Updates {
             replyQueue.reply(Errors.SYNTAX);
             return;
         }
-        var waiting = waiting(response -> replyQueue.liftBarrier(updated(response)));
-        replyQueue.addBarrier(waiting);
+        var waiting = replyQueue.barrier((Response response) -> updated(response));
         var ended = client.door().acceptedWrites().beginFlush();
         new DatabaseFlush(
                         client.lastingReplica(),

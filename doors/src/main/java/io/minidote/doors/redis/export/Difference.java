@@ -63,7 +63,7 @@ final class Difference {
     }
 
     private void writeFunctions(View view) {
-        var libraries = FunctionLibraries.all(ReadContext.of(view, view.time()::instant));
+        var libraries = FunctionLibraries.all(ReadContext.atTimeOf(view));
         if (isOld) {
             libraries.forEach((name, _) ->
                     omissions.add(
@@ -79,7 +79,7 @@ final class Difference {
     void writeRest(View view, Dialect file) {
         var isOldest = file == Dialect.OLDEST;
         if (isOldest
-                && !FunctionLibraries.all(ReadContext.of(view, view.time()::instant)).isEmpty()) {
+                && !FunctionLibraries.all(ReadContext.atTimeOf(view)).isEmpty()) {
             writeFunctions(view);
         }
         RedisKey.forEach(

@@ -32,7 +32,7 @@ final class FollowerVersion {
         return isRecent
                         || (hasHistory
                                 && !FunctionLibraries.all(
-                                                ReadContext.of(view, view.time()::instant))
+                                                ReadContext.atTimeOf(view))
                                         .isEmpty())
                 ? Dialect.FOLLOWER
                 : Dialect.OLDEST;

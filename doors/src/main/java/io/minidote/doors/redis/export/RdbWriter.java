@@ -53,7 +53,7 @@ final class RdbWriter {
     /// @return the length of the file
     long write(View view, int databases) {
         out.write(Bytes.of(dialect.magic));
-        FunctionLibraries.all(ReadContext.of(view, view.time()::instant))
+        FunctionLibraries.all(ReadContext.atTimeOf(view))
                 .forEach((name, code) -> {
                     if (dialect == Dialect.OLDEST) {
                         file.leaveRest();

@@ -122,11 +122,7 @@ public final class Ingest {
     }
 
     private static Answer state(Writing writing, Request request) {
-        return new Answer.Many(
-                List.of(
-                        new Answer.Bulk(POSITION.get(writing)),
-                        Answer.number(skipped(writing)),
-                        Answer.bulk(obstacle(writing))));
+        return Answer.many(new Answer.Bulk(POSITION.get(writing)), Answer.number(skipped(writing)), Answer.bulk(obstacle(writing)));
     }
 
     private static long skipped(Writing writing) {

@@ -3,6 +3,7 @@ package io.minidote.doors.redis.ingest;
 import static io.minidote.doors.redis.types.RedisType.PAGE;
 import static io.minidote.doors.redis.types.RedisType.walk;
 
+import io.minidote.base.Fingerprint;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
@@ -31,7 +32,6 @@ import io.minidote.json.TextValue;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -49,7 +49,7 @@ public final class ValueDigest {
     /// The checksum of a key that does not exist.
     public static final long ABSENT = 0;
 
-    private final MessageDigest hash;
+    private final MessageDigest hash = Fingerprint.sha256();
     private final long cutoff;
     private long sum = ABSENT;
 
@@ -59,11 +59,6 @@ public final class ValueDigest {
     /// @param cutoff fields that expire by this time in milliseconds are left out
     public ValueDigest(long cutoff) {
         this.cutoff = cutoff;
-        try {
-            hash = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
     }
 
     /// Returns the checksum, and begins the next key.

@@ -61,8 +61,7 @@ record Cargo(Kind kind, Location at, long number, List<Bytes> words) {
             out.writeVarint(words.stream().mapToLong(Bytes::length).sum());
             words.forEach(part -> Piece.writeWord(part, out));
         } else {
-            out.writeVarint(words.size());
-            words.forEach(out::writeBytes);
+            out.writeAll(words, out::writeBytes);
         }
     }
 
@@ -72,12 +71,7 @@ record Cargo(Kind kind, Location at, long number, List<Bytes> words) {
         for (var in = new ByteReader(data); in.remaining() > 0; ) {
             var kind = KINDS.get((int) in.readVarint(KINDS.size() - 1L, "a kind of item"));
             var at = new Location(in.readBytes(), in.readBytes());
-            var number = in.readVarint();
-            var words = new ArrayList<Bytes>();
-            for (var left = in.readCount("words"); left > 0; left--) {
-                words.add(in.readBytes());
-            }
-            all.add(new Cargo(kind, at, number, words));
+            all.add(new Cargo(kind, at, in.readVarint(), in.readAll("words", in::readBytes)));
         }
         return all;
     }

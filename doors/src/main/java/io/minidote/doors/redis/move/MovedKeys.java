@@ -57,8 +57,7 @@ final class MovedKeys {
 
     /// The expiry in milliseconds, or 0.
     static long due(View view, Location at) {
-        var context = ReadContext.of(view, () -> view.time().instant());
-        return Lifetimes.due(context, at.bucket(), at.key()).orElse(0);
+        return Lifetimes.due(ReadContext.atTimeOf(view), at.bucket(), at.key()).orElse(0);
     }
 
     /// The cargo that deletes a key.

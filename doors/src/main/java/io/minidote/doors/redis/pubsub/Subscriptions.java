@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.pubsub;
 
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Topic;
 import io.minidote.doors.redis.protocol.Answer;
@@ -61,10 +62,7 @@ public final class Subscriptions {
 
     /// The internal name of a sharded channel.
     public static Bytes shard(Bytes channel) {
-        var name = new byte[SHARD.length() + channel.length()];
-        SHARD.copyTo(name, 0);
-        channel.copyTo(name, SHARD.length());
-        return Bytes.owning(name);
+        return ByteWriter.joined(SHARD, channel);
     }
 
     /// The name of a channel for clients.
@@ -227,16 +225,8 @@ public final class Subscriptions {
         var subscribers = channels.getOrDefault(message.channel(), Set.of());
         if (!subscribers.isEmpty()) {
             var channel = message.channel();
-            var answer =
-                    isShard(channel)
-                            ? push(
-                                    "smessage",
-                                    new Answer.Bulk(shown(channel)),
-                                    new Answer.Bulk(message.text()))
-                            : push(
-                                    "message",
-                                    new Answer.Bulk(channel),
-                                    new Answer.Bulk(message.text()));
+            var kind = isShard(channel) ? "smessage" : "message";
+var answer = push(kind, shown(channel), message.text());
             var heard = new Message(shown(channel), Optional.empty(), key, answer, bytes);
             subscribers.forEach(each -> deliveries.add(new Delivery(each, heard)));
         }
@@ -246,11 +236,7 @@ public final class Subscriptions {
         patterns.forEach((pattern, listeners) -> {
             if (listeners.glob().matches(message.channel())) {
                 var answer =
-                        push(
-                                "pmessage",
-                                new Answer.Bulk(pattern),
-                                new Answer.Bulk(message.channel()),
-                                new Answer.Bulk(message.text()));
+                        push("pmessage", pattern, message.channel(), message.text());
                 var heard =
                         new Message(
                                 message.channel(),
@@ -264,10 +250,12 @@ public final class Subscriptions {
         return deliveries;
     }
 
-    private static Answer push(String kind, Answer... words) {
+    private static Answer push(String kind, Bytes... words) {
         var all = new ArrayList<Answer>(words.length + 1);
         all.add(Answer.bulk(kind));
-        all.addAll(List.of(words));
+        for (var word : words) {
+all.add(new Answer.Bulk(word));
+}
         return new Answer.Push(all);
     }
 
@@ -309,7 +297,7 @@ public final class Subscriptions {
     public Collection<Bytes> shards() {
         return names(channels.keySet(), channelsElsewhere.keySet(), Where.EVERYWHERE).stream()
                 .filter(Subscriptions::isShard)
-                .map(name -> name.slice(SHARD.length(), name.length()))
+                .map(Subscriptions::shown)
                 .toList();
     }
 
