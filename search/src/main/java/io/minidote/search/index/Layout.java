@@ -1,11 +1,10 @@
 package io.minidote.search.index;
 
+import io.minidote.base.Fingerprint;
 import io.minidote.base.Bytes;
 import io.minidote.search.schema.Attribute;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.util.BytesRef;
 
@@ -72,16 +71,8 @@ final class Layout {
         if (bytes.length <= LONGEST_TERM) {
             return new BytesRef(bytes);
         }
-        try {
-            var digest = MessageDigest.getInstance("SHA-256").digest(bytes);
-            return new BytesRef(
-                    ByteBuffer.allocate(LONGEST_TERM + digest.length)
-                            .put(bytes, 0, LONGEST_TERM)
-                            .put(digest)
-                            .array());
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
+        var digest = Fingerprint.sha256().digest(bytes);
+return new BytesRef(ByteBuffer.allocate(LONGEST_TERM + digest.length).put(bytes, 0, LONGEST_TERM).put(digest).array());
     }
 
     static Bytes bytes(BytesRef ref) {

@@ -171,16 +171,11 @@ sealed interface ShardMessage {
     }
 
     private static void writeWords(ByteWriter out, List<Bytes> words) {
-        out.writeVarint(words.size());
-        words.forEach(out::writeBytes);
+        out.writeAll(words, out::writeBytes);
     }
 
     private static List<Bytes> readWords(ByteReader in) {
-        var words = new ArrayList<Bytes>();
-        for (var left = in.readCount("words"); left > 0; left--) {
-            words.add(in.readBytes());
-        }
-        return words;
+        return in.readAll("words", in::readBytes);
     }
 
     /// The reply with a result, or with its failure.
@@ -264,8 +259,7 @@ sealed interface ShardMessage {
             }
             case Value.Many(var values) -> {
                 out.writeByte(3);
-                out.writeVarint(values.size());
-                values.forEach(each -> writeValue(out, each));
+                out.writeAll(values, each -> writeValue(out, each));
             }
         }
     }
@@ -275,13 +269,7 @@ sealed interface ShardMessage {
             case 0 -> Value.nil();
             case 1 -> Value.of(Double.longBitsToDouble(in.readLong()));
             case 2 -> new Value.Text(in.readBytes());
-            default -> {
-                var values = new ArrayList<Value>();
-                for (var left = in.readCount("values"); left > 0; left--) {
-                    values.add(readValue(in));
-                }
-                yield new Value.Many(values);
-            }
+            default -> new Value.Many(in.readAll("values", () -> readValue(in)));
         };
     }
 }
