@@ -148,20 +148,10 @@ public final class Server implements AutoCloseable {
                             .withTls(security.tls());
             return new Http(Optional.of(HttpDoor.open(options, backend)), "");
         } catch (IOException failed) {
-            var why =
-                    "%s:%s: %s"
-                            .formatted(
-                                    configuration.text(Setting.HTTP_HOST),
-                                    configuration.text(Setting.HTTP_PORT),
-                                    whyNotListening(failed));
             if (configuration.isSet(Setting.HTTP_PORT) || configuration.isSet(Setting.HTTP_HOST)) {
-                throw new CommandFailed(
-                        ExitCode.PORT_IN_USE,
-                        "cannot listen for HTTP at %s; %s and %s choose another place"
-                                .formatted(why, Setting.HTTP_HOST.flag(), Setting.HTTP_PORT.flag()),
-                        failed);
+                throw cannotListen("HTTP", configuration, Setting.HTTP_HOST, Setting.HTTP_PORT, failed);
             }
-            return new Http(Optional.empty(), why);
+            return new Http(Optional.empty(), trouble(configuration, Setting.HTTP_HOST, Setting.HTTP_PORT, failed));
         }
     }
 
@@ -173,16 +163,7 @@ public final class Server implements AutoCloseable {
         try {
             return new RedisPort(configuration, node, administration, security).open();
         } catch (IOException failed) {
-            throw new CommandFailed(
-                    ExitCode.PORT_IN_USE,
-                    "cannot listen for Redis clients at %s:%s: %s; %s and %s choose another place"
-                            .formatted(
-                                    configuration.text(Setting.REDIS_HOST),
-                                    configuration.text(Setting.REDIS_PORT),
-                                    whyNotListening(failed),
-                                    Setting.REDIS_HOST.flag(),
-                                    Setting.REDIS_PORT.flag()),
-                    failed);
+            throw cannotListen("Redis clients", configuration, Setting.REDIS_HOST, Setting.REDIS_PORT, failed);
         }
     }
 
@@ -220,20 +201,19 @@ public final class Server implements AutoCloseable {
             if (failed.getCause() instanceof SocketException
                     || failed.getCause() instanceof UnknownHostException
                     || failed.getCause() instanceof UnresolvedAddressException) {
-                throw new CommandFailed(
-                        ExitCode.PORT_IN_USE,
-                        "cannot listen for peers at %s:%s: %s; %s and %s choose another place"
-                                .formatted(
-                                        configuration.text(Setting.PEER_HOST),
-                                        configuration.text(Setting.PEER_PORT),
-                                        whyNotListening(failed),
-                                        Setting.PEER_HOST.flag(),
-                                        Setting.PEER_PORT.flag()),
-                        failed);
-            }
-            throw new CommandFailed(
-                    ExitCode.NODE_STOPPED, "the node cannot start: " + message(failed), failed);
-        }
+                throw cannotListen("peers", configuration, Setting.PEER_HOST, Setting.PEER_PORT, failed);
+ }
+ throw new CommandFailed(ExitCode.NODE_STOPPED, "the node cannot start: " + message(failed), failed);
+ }
+ }
+
+    private static CommandFailed cannotListen(String callers, Configuration configuration, Setting<?> host, Setting<?> port, IOException failed) {
+        var trouble = trouble(configuration, host, port, failed);
+        return new CommandFailed(ExitCode.PORT_IN_USE, "cannot listen for %s at %s; %s and %s choose another place".formatted(callers, trouble, host.flag(), port.flag()), failed);
+    }
+
+    private static String trouble(Configuration configuration, Setting<?> host, Setting<?> port, IOException failed) {
+        return "%s:%s: %s".formatted(configuration.text(host), configuration.text(port), whyNotListening(failed));
     }
 
     /// Translates an error of the system or the network library.
