@@ -18,17 +18,9 @@ import java.util.TreeSet;
 
 /// Compares this replica's data with what the members know of it, so that two copies of a disk
 /// never continue as the same replica. [IdentityCheck] knows how far that is.
-final class IdentityHandler {
+record IdentityHandler(ReplicaContext context, Writer writer, Accusations accusations) {
 
-    private final ReplicaContext context;
-    private final Accusations accusations;
-    private final Writer writer;
 
-    IdentityHandler(ReplicaContext context, Writer writer, Accusations accusations) {
-        this.accusations = accusations;
-        this.context = context;
-        this.writer = writer;
-    }
 
     /// Begins the comparison of a replica that starts with data.
     ///

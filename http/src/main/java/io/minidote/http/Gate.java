@@ -22,7 +22,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the user of a request and its rights. Users and their rights are those of the Redis door:
 /// each request counts as the Redis command that does the same.
-final class Gate {
+///
+/// @param users empty if a program has opened the door without users
+record Gate(ReplicaAccess replica, Optional<Users> users) {
 
     static final String READ = "minidote.read";
     static final String UPDATE = "minidote.update";
@@ -39,14 +41,7 @@ final class Gate {
 
     private static final String BASIC = "Basic ";
 
-    private final ReplicaAccess replica;
-    private final Optional<Users> users;
 
-    /// @param users empty if a program has opened the door without users
-    Gate(ReplicaAccess replica, Optional<Users> users) {
-        this.replica = replica;
-        this.users = users;
-    }
 
     /// Null without shards.
     @Nullable ShardMap shards() {

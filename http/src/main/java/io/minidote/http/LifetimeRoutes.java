@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// Requests that delete a key or change its time to live, as DEL, EXPIRE and PERSIST do.
-final class LifetimeRoutes {
+record LifetimeRoutes(HttpBackend backend, ReplicaRequests replica) {
 
     private static final String KEY = "/v1/keys/{bucket}/{key}";
     private static final String SECONDS = "seconds";
@@ -38,13 +38,7 @@ final class LifetimeRoutes {
         Answer on(Writing writing, Bytes bucket, Bytes key);
     }
 
-    private final HttpBackend backend;
-    private final ReplicaRequests replica;
 
-    LifetimeRoutes(HttpBackend backend, ReplicaRequests replica) {
-        this.backend = backend;
-        this.replica = replica;
-    }
 
     List<Route> routes() {
         return List.of(

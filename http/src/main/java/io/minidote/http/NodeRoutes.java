@@ -14,20 +14,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Requests for the state of the node, and for its administration.
-final class NodeRoutes {
+///
+/// @param nodes the addresses of the consoles of other nodes
+record NodeRoutes(HttpBackend backend, Gate gate, Pulse pulse, List<String> nodes) {
 
-    private final HttpBackend backend;
-    private final Gate gate;
-    private final Pulse pulse;
-    private final List<String> nodes;
 
-    /// @param nodes the addresses of the consoles of other nodes
-    NodeRoutes(HttpBackend backend, Gate gate, Pulse pulse, List<String> nodes) {
-        this.backend = backend;
-        this.gate = gate;
-        this.pulse = pulse;
-        this.nodes = nodes;
-    }
 
     List<Route> routes() {
         return List.of(
