@@ -2,7 +2,6 @@ package io.minidote.search.redis;
 
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
-import io.minidote.doors.redis.client.Pending;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.CommandGroup;
@@ -187,17 +186,12 @@ record EditCommands(Node node, CommandGroup group) {
 
     private void start(Connection connection, Supplier<Outcome> action) {
         var outcome = SearchService.inBackground(action).exceptionally(EditCommands::failure);
-        var waiting =
-                new Pending.Waiting<Outcome>(
-                        connection.replyMode().protocol(),
-                        done -> {
-                            connection.session().wrote(done.wrote);
-                            connection.session().saw(node.view().clock());
-                            return connection.replyQueue().liftBarrier(done.reply);
-                        },
-                        connection::wake);
-        connection.replyQueue().addBarrier(waiting);
-        var _ = outcome.thenAccept(waiting);
+        Function<Outcome, Answer> reply = done -> {
+ connection.session().wrote(done.wrote);
+ connection.session().saw(node.view().clock());
+ return done.reply;
+ };
+ var _ = outcome.thenAccept(connection.replyQueue().barrier(reply));
     }
 
     private static Outcome failure(Throwable failed) {

@@ -336,7 +336,7 @@ public final class ReplyQueue {
         return waiting;
     }
 
-    /// A reply that lifts the barrier when its result has arrived.
+    /// A request that is answered by [Pending.Waiting#accept], which lets the later ones begin.
     public <T> Pending.Waiting<T> waiting(Function<T, Answer> meaning) {
         return new Pending.Waiting<>(client.replyMode().protocol(), result -> liftBarrier(meaning.apply(result)), client::wake);
     }

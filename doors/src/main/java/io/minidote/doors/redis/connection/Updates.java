@@ -258,8 +258,7 @@ public final class Updates {
     ///
     /// @param meaning makes the reply from the result of the intent
     void updateAlone(WriterCall call, UnaryOperator<Answer> meaning) {
-        var waiting = waiting(response -> replyQueue.liftBarrier(meaning.apply(updated(response))));
-        replyQueue.addBarrier(waiting);
+        var waiting = replyQueue.barrier((Response response) -> meaning.apply(updated(response)));
         ask(List.of(call), call.holding(call.bytes()), waiting);
     }
 
