@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.budget.Price;
@@ -11,7 +12,6 @@ import io.minidote.shard.ShardMap;
 import io.minidote.state.Move;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http.HttpHeaders;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -104,7 +104,7 @@ record Call(
     /// The same for values that need not be text, such as keys.
     List<Bytes> bytes(String name) {
         return query.getOrDefault(name, List.of()).stream()
-                .map(value -> Bytes.owning(value.getBytes(StandardCharsets.ISO_8859_1)))
+                .map(value -> Latin1.bytes(value))
                 .toList();
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.http;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -13,7 +14,6 @@ import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.Users;
 import io.minidote.http.Route.Right;
 import io.minidote.state.View;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -113,7 +113,7 @@ record KeyRoutes(ReplicaRequests replica) {
         var name = call.variable(BUCKET);
         var bucket = view.bucket(name);
         var from = first(call, "prefix").length();
-        var delimiter = letters(first(call, "delimiter"));
+        var delimiter = Latin1.text(first(call, "delimiter"));
         var groups = new LinkedHashMap<Bytes, ObjectNode>();
         var place = place(call);
         var lookedAt = 0;
@@ -122,7 +122,7 @@ record KeyRoutes(ReplicaRequests replica) {
                     if (!wanted.test(key)) {
                         return;
                     }
-                    var end = delimiter.isEmpty() ? -1 : letters(key).indexOf(delimiter, from);
+                    var end = delimiter.isEmpty() ? -1 : Latin1.text(key).indexOf(delimiter, from);
                     if (end < 0) {
                         keys.add(listed(view, name, key, types));
                     } else {
@@ -170,12 +170,12 @@ record KeyRoutes(ReplicaRequests replica) {
 
     private static Predicate<Bytes> filter(Call call) {
         Predicate<Bytes> wanted = _ -> true;
-        var prefix = letters(first(call, "prefix"));
-        var contains = letters(first(call, "contains"));
+        var prefix = Latin1.text(first(call, "prefix"));
+        var contains = Latin1.text(first(call, "contains"));
         if (!prefix.isEmpty() || !contains.isEmpty()) {
             wanted =
                     key -> {
-                        var letters = letters(key);
+                        var letters = Latin1.text(key);
                         return letters.startsWith(prefix) && letters.contains(contains);
                     };
         }
@@ -190,11 +190,6 @@ record KeyRoutes(ReplicaRequests replica) {
 
     private static Bytes first(Call call, String parameter) {
         return call.bytes(parameter).stream().findFirst().orElse(Bytes.EMPTY);
-    }
-
-    /// One character for each byte, so that bytes that are no UTF-8 stay distinct.
-    private static String letters(Bytes bytes) {
-        return new String(bytes.toArray(), StandardCharsets.ISO_8859_1);
     }
 
     private Reply show(Call call) {

@@ -1,6 +1,6 @@
 package io.minidote.cli.server;
 
-import io.minidote.base.Bytes;
+import io.minidote.base.Latin1;
 import io.minidote.client.ConnectionFailure;
 import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
@@ -11,7 +11,6 @@ import io.minidote.node.OwnShard;
 import io.minidote.node.report.ShardReport;
 import io.minidote.shard.Shard;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -96,7 +95,7 @@ final class ShardLinks implements AutoCloseable {
                 switch (connection.receive()) {
                     case Reply.Many(var message) -> {
                         if (isExpected) {
-                            door.deliver(bytes(message.getFirst()), bytes(message.getLast()));
+                            door.deliver(Latin1.bytes(message.getFirst().text()), Latin1.bytes(message.getLast().text()));
                         }
                     }
                     case Reply.Text(var info) when !info.equals("OK") -> {
@@ -114,10 +113,6 @@ final class ShardLinks implements AutoCloseable {
         } finally {
             asking.cancel(true);
         }
-    }
-
-    private static Bytes bytes(Reply text) {
-        return Bytes.owning(text.text().getBytes(StandardCharsets.ISO_8859_1));
     }
 
     /// @return false if the thread has to end

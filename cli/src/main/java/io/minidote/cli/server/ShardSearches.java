@@ -1,5 +1,6 @@
 package io.minidote.cli.server;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
@@ -8,7 +9,6 @@ import io.minidote.search.service.ShardTransport;
 import io.minidote.shard.Shard;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Queue;
@@ -60,7 +60,7 @@ final class ShardSearches implements ShardTransport, AutoCloseable {
             var reply =
                     connection.call(
                             "FT._SHARD",
-                            new String(message.toArray(), StandardCharsets.ISO_8859_1));
+                            Latin1.text(message));
             if (reply instanceof Reply.Failure(var error)) {
                 throw new IOException(
                         error.startsWith("NOPERM")
@@ -68,7 +68,7 @@ final class ShardSearches implements ShardTransport, AutoCloseable {
                                 : error);
             }
             isKept = pool.offer(connection);
-            return Bytes.owning(reply.text().getBytes(StandardCharsets.ISO_8859_1));
+            return Latin1.bytes(reply.text());
         } finally {
             if (!isKept) {
                 connection.close();

@@ -1,5 +1,6 @@
 package io.minidote.cli.size;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Pieces.Verb;
 import io.minidote.crdt.Sequence;
@@ -42,7 +43,7 @@ final class ValueSums {
     }
 
     private void add(BackupFile.Entry entry) {
-        var portion = Portion.read(BackupFile.bytes(entry.data())).orElseThrow();
+        var portion = Portion.read(Latin1.bytes(entry.data())).orElseThrow();
         index = portion.continues() ? index : 0;
         for (var piece : portion.pieces()) {
             var place =

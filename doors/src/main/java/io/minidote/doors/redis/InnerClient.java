@@ -1,7 +1,7 @@
 package io.minidote.doors.redis;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.protocol.Answer;
@@ -120,7 +120,7 @@ public final class InnerClient implements AutoCloseable {
     }
 
     private static long number(Bytes line) {
-        return Long.parseLong(new String(line.toArray(), ISO_8859_1));
+        return Long.parseLong(Latin1.text(line));
     }
 
     private Answer array(long size, int depth) throws IOException {

@@ -1,5 +1,6 @@
 package io.minidote.doors.users;
 
+import io.minidote.base.Latin1;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -73,7 +74,7 @@ record AclSelector(CommandRules commands, List<KeyPattern> keys, List<RulePatter
 
     /// A pattern is allowed only as it stands: whether others cover it can't be told.
     private boolean allows(Access.ChannelUse use) {
-        var name = RuleText.of(use.name());
+        var name = Latin1.text(use.name());
         for (var pattern : channels) {
             if (use.isPattern() ? pattern.text().equals(name) : pattern.matches(use.name())) {
                 return true;

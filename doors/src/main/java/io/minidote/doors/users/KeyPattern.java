@@ -1,5 +1,7 @@
 package io.minidote.doors.users;
 
+import io.minidote.base.Latin1;
+
 /// Keys that a user may read, write or both: `~app:*`, `%R~app:*`, `%W~app:*`.
 record KeyPattern(RulePattern pattern, boolean reads, boolean writes) {
 
@@ -15,7 +17,7 @@ record KeyPattern(RulePattern pattern, boolean reads, boolean writes) {
     boolean allowsAllFrom(Access.KeyUse use) {
         return (reads || !use.reads())
                 && (writes || !use.writes())
-                && pattern.matchesAllFrom(RuleText.of(use.key()));
+                && pattern.matchesAllFrom(Latin1.text(use.key()));
     }
 
     boolean isAbout(KeyPattern other) {

@@ -1,5 +1,6 @@
 package io.minidote.doors.users;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Fingerprint;
 import io.minidote.base.Bytes;
 import java.security.GeneralSecurityException;
@@ -240,7 +241,7 @@ final class Logins implements AutoCloseable {
     /// The SHA-256 of the password that a rule has in the clear or hashed that way.
     private static Optional<String> hashed(String rule) {
         if (rule.startsWith(">") || rule.startsWith("<")) {
-            return Optional.of(digest(RuleText.bytes(rule.substring(1))));
+            return Optional.of(digest(Latin1.bytes(rule.substring(1))));
         }
         return rule.matches("[#!][0-9a-f]{64}") ? Optional.of(rule.substring(1)) : Optional.empty();
     }

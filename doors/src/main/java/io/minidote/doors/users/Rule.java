@@ -1,5 +1,6 @@
 package io.minidote.doors.users;
 
+import io.minidote.base.Latin1;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -41,7 +42,7 @@ record Rule(String text, List<PasswordHash> hashes) {
                     if (++i == words.size()) {
                         throw new WrongRule(
                                 "Unmatched parenthesis in acl selector starting at '%s'."
-                                        .formatted(RuleText.shown(start)));
+                                        .formatted(Latin1.bytes(start).text()));
                     }
                     rule.append(' ').append(words.get(i));
                 }

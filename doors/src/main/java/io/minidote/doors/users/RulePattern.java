@@ -1,5 +1,6 @@
 package io.minidote.doors.users;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.protocol.Glob;
 
@@ -9,7 +10,7 @@ record RulePattern(String text, Glob glob) {
     private static final String ANY = "*";
 
     RulePattern(String text) {
-        this(text, Glob.exact(RuleText.bytes(text)));
+        this(text, Glob.exact(Latin1.bytes(text)));
     }
 
     boolean isAny() {

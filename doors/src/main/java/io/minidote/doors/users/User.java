@@ -1,5 +1,6 @@
 package io.minidote.doors.users;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,7 +105,7 @@ public final class User {
                 .filter(selector -> selector.commands().allow(Access.of(command, List.of())))
                 .flatMap(selector -> selector.keys().stream())
                 .filter(KeyPattern::reads)
-                .map(key -> RuleText.bytes(key.pattern().text()))
+                .map(key -> Latin1.bytes(key.pattern().text()))
                 .toList();
     }
 
@@ -239,7 +240,7 @@ public final class User {
 
     /// A line of ACL LIST.
     public Bytes line() {
-        return RuleText.bytes("user " + RuleText.of(name) + " " + rules());
+        return Latin1.bytes("user " + Latin1.text(name) + " " + rules());
     }
 
     /// A selector as ACL GETUSER shows it.
@@ -248,8 +249,8 @@ public final class User {
         private static Shown of(AclSelector selector) {
             return new Shown(
                     selector.commands().toString(),
-                    RuleText.bytes(selector.keysText()),
-                    RuleText.bytes(selector.channelsText()));
+                    Latin1.bytes(selector.keysText()),
+                    Latin1.bytes(selector.channelsText()));
         }
     }
 

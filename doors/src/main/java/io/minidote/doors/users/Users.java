@@ -1,5 +1,6 @@
 package io.minidote.doors.users;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Fingerprint;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
@@ -132,7 +133,7 @@ public final class Users implements AutoCloseable {
                 return Optional.empty();
             }
             try {
-                var next = User.parse(name, RuleText.of(version), known);
+                var next = User.parse(name, Latin1.text(version), known);
                 user = Optional.of(user.isPresent() ? user.get().meet(next) : next);
             } catch (WrongRule later) {
                 LOG.error(
@@ -170,7 +171,7 @@ public final class Users implements AutoCloseable {
     /// @throws WrongRule where parentheses do not match
     public void prepare(View view, Bytes name, List<Bytes> words, Consumer<Rules> answer)
             throws WrongRule {
-        var rules = Rule.merge(words.stream().map(RuleText::of).toList());
+        var rules = Rule.merge(words.stream().map(Latin1::text).toList());
         var salts = new ArrayList<PasswordHash>();
         find(UserData.of(view), name).ifPresent(user -> salts.addAll(user.passwords()));
         logins.prepare(rules, salt(view, name), salts, answer);
@@ -181,7 +182,7 @@ public final class Users implements AutoCloseable {
     private static String salt(View view, Bytes name) {
         var members = view.membership().members();
         var cluster = members.isEmpty() ? "" : members.first().toString();
-        var seed = RuleText.bytes("minidote " + cluster + " " + RuleText.of(name));
+        var seed = Latin1.bytes("minidote " + cluster + " " + Latin1.text(name));
 var hash = Fingerprint.sha256().digest(seed.toArray());
         return HexFormat.of().formatHex(hash, 0, 16);
     }
@@ -197,10 +198,10 @@ var hash = Fingerprint.sha256().digest(seed.toArray());
             } catch (WrongRule wrong) {
                 throw new WrongRule(
                         "Error in ACL SETUSER modifier '%s': %s"
-                                .formatted(RuleText.shown(rule.text()), wrong.why()));
+                                .formatted(Latin1.bytes(rule.text()).text(), wrong.why()));
             }
         }
-        assign(writing, name, RuleText.bytes(user.rules()));
+        assign(writing, name, Latin1.bytes(user.rules()));
     }
 
     /// @return whether there was such a user

@@ -1,5 +1,6 @@
 package io.minidote.migration.backup;
 
+import io.minidote.base.Latin1;
 import io.minidote.client.SlotOwner;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.redis.backup.Portion;
@@ -85,8 +86,8 @@ public final class BackupContents {
 
     private static boolean add(NeededRoom size, BackupFile.Entry entry, Portion portion) {
         return size.add(
-                BackupFile.bytes(entry.bucket()),
-                BackupFile.bytes(entry.key()),
+                Latin1.bytes(entry.bucket()),
+                Latin1.bytes(entry.key()),
                 entry.expires(),
                 portion,
                 entry.data().length());

@@ -1,5 +1,6 @@
 package io.minidote.migration.backup;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
@@ -42,7 +43,7 @@ public final class BackupFile {
 
         /// `Slots.NONE` for the data that each shard has for itself, such as functions and users.
         int slot() {
-            return Limit.routingSlot(new Location(BackupFile.bytes(bucket), BackupFile.bytes(key)));
+            return Limit.routingSlot(new Location(Latin1.bytes(bucket), Latin1.bytes(key)));
         }
 
         public long bytes() {
@@ -51,7 +52,7 @@ public final class BackupFile {
 
         @Override
         public String toString() {
-            return BackupFile.bytes("'%s' in %s".formatted(key, bucket))
+            return Latin1.bytes("'%s' in %s".formatted(key, bucket))
                     .text()
                     .replaceAll("\\p{Cntrl}", "?");
         }
@@ -92,12 +93,12 @@ public final class BackupFile {
         }
 
         private Bytes head() {
-            return bytes(data.substring(0, Math.min(data.length(), Portion.HEAD)));
+            return Latin1.bytes(data.substring(0, Math.min(data.length(), Portion.HEAD)));
         }
 
         /// Empty if the data is damaged, or of a later release.
         Optional<Portion> portion() {
-            return Portion.read(bytes(data));
+            return Portion.read(Latin1.bytes(data));
         }
 
         public Entry with(Portion portion) {
@@ -105,12 +106,8 @@ public final class BackupFile {
                     bucket,
                     key,
                     expires,
-                    new String(portion.write().toArray(), StandardCharsets.ISO_8859_1));
+                    Latin1.text(portion.write()));
         }
-    }
-
-    public static Bytes bytes(String text) {
-        return Bytes.owning(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
     @FunctionalInterface

@@ -1,5 +1,6 @@
 package io.minidote.migration.backup;
 
+import io.minidote.base.Latin1;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.Shards;
@@ -29,7 +30,7 @@ final class BackupPatterns {
     private record Pattern(String database, String text) {
         @Override
         public String toString() {
-            return BackupFile.bytes(database + "/" + text).text();
+            return Latin1.bytes(database + "/" + text).text();
         }
     }
 
@@ -155,7 +156,7 @@ final class BackupPatterns {
             if (add(connection, pattern, problems.isEmpty() ? "30s" : "0ms")
                     instanceof Reply.Failure(var error)) {
                 problems.add(
-                        pattern + shard.owner().place() + ": " + BackupFile.bytes(error).text());
+                        pattern + shard.owner().place() + ": " + Latin1.bytes(error).text());
             }
         }
         return problems;

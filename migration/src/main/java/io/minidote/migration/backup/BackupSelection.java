@@ -1,5 +1,6 @@
 package io.minidote.migration.backup;
 
+import io.minidote.base.Latin1;
 import io.minidote.client.SlotOwner;
 import io.minidote.shard.Slots;
 import io.minidote.state.ExpiryHold;
@@ -24,7 +25,7 @@ final class BackupSelection {
     }
 
     boolean takes(BackupFile.Entry entry, SlotOwner shard) {
-        if (Slots.divide(BackupFile.bytes(entry.bucket()))) {
+        if (Slots.divide(Latin1.bytes(entry.bucket()))) {
             return true;
         }
         // Only the window of a rate limit has a slot here. Earlier releases restore it at all

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import java.io.EOFException;
@@ -108,7 +109,7 @@ final class NoteFile {
     }
 
     private static Bytes joined(BackupFile.Name name) {
-        return BackupFile.bytes(name.bucket().length() + ":" + name.bucket() + name.key());
+        return Latin1.bytes(name.bucket().length() + ":" + name.bucket() + name.key());
     }
 
     private static BackupFile.Name split(String joined) {

@@ -1,5 +1,6 @@
 package io.minidote.migration.backup;
 
+import io.minidote.base.Latin1;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.client.Reply;
@@ -203,7 +204,7 @@ public final class RestoreCommand implements Callable<Integer> {
                     throw new CommandFailed(
                             ExitCode.FAILED,
                             "the restore of the users has stopped at %s: %s"
-                                    .formatted(BackupFile.bytes(request.get(2)).text(), error));
+                                    .formatted(Latin1.bytes(request.get(2)).text(), error));
                 }
             }
         }

@@ -1,9 +1,9 @@
 package io.minidote.migration.exporting;
 
+import io.minidote.base.Latin1;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.RespConnection;
 import io.minidote.doors.redis.rdb.Crc64;
-import io.minidote.migration.backup.BackupFile;
 import io.minidote.migration.load.Progress;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -72,9 +72,9 @@ final class JoinedRdb {
                 // There may be millions of lines, and `println` would flush each.
                 report.print(
                         "left out of "
-                                + BackupFile.bytes(reply.get(1))
+                                + Latin1.bytes(reply.get(1))
                                 + "/"
-                                + BackupFile.bytes(reply.get(2))
+                                + Latin1.bytes(reply.get(2))
                                 + ": "
                                 + reply.get(3)
                                 + System.lineSeparator());

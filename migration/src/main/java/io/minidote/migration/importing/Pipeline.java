@@ -1,7 +1,7 @@
 package io.minidote.migration.importing;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.ByteWriter;
-import io.minidote.base.Bytes;
 import io.minidote.client.Reply;
 import io.minidote.doors.redis.ingest.ImportBatch;
 import io.minidote.doors.redis.ingest.ItemCodec;
@@ -236,7 +236,7 @@ final class Pipeline {
             for (var skipped : all) {
                 progress.note(
                         "skipped %s",
-                        Bytes.owning(skipped.text().getBytes(StandardCharsets.ISO_8859_1)));
+                        Latin1.bytes(skipped.text()));
             }
         }
     }

@@ -1,13 +1,12 @@
 package io.minidote.migration.importing;
 
-import io.minidote.base.Bytes;
+import io.minidote.base.Latin1;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.doors.redis.rdb.BadInput;
 import io.minidote.doors.redis.rdb.Item;
 import io.minidote.doors.redis.rdb.RedisPayload;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -104,7 +103,7 @@ final class ScanImport {
                     "no functions are copied, because the source refused FUNCTION DUMP: %s", error);
             return;
         }
-        RedisPayload.readLibraries(bytes(reply.text()))
+        RedisPayload.readLibraries(Latin1.bytes(reply.text()))
                 .orElseThrow(() ->
                         new ImportFailed(
                                 ImportFailed.Reason.BAD_DATA, source + " sent damaged functions"))
@@ -126,20 +125,16 @@ final class ScanImport {
                 var words =
                         IndexInfo.definition(
                                 SourceServer.callOptional(connection, "FT.INFO", name));
-                Item.index(bytes(name), words.stream().map(ScanImport::bytes).toList())
+                Item.index(Latin1.bytes(name), words.stream().map(Latin1::bytes).toList())
                         .forEach(item -> destination.add(item, at));
             } catch (Reply.UnexpectedReply _) {
                 destination.add(
                         Item.skipped(
                                 0,
-                                bytes(name),
+                                Latin1.bytes(name),
                                 "FT.INFO does not show the definition of this search index; repeat its FT.CREATE"),
                         at);
             }
         }
-    }
-
-    private static Bytes bytes(String text) {
-        return Bytes.owning(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 }

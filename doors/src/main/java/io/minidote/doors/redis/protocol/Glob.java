@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.protocol;
 
+import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
-import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
@@ -37,11 +37,7 @@ public final class Glob {
         while (literal < pattern.length() && "*?[\\".indexOf(pattern.at(literal)) < 0) {
             literal++;
         }
-        return new Glob(letters(pattern), UnaryOperator.identity(), literal);
-    }
-
-    private static String letters(Bytes bytes) {
-        return new String(bytes.toArray(), StandardCharsets.ISO_8859_1);
+        return new Glob(Latin1.text(pattern), UnaryOperator.identity(), literal);
     }
 
     public boolean matches(Bytes bytes) {
@@ -50,7 +46,7 @@ public final class Glob {
                 return false;
             }
         }
-        return matches(letters(bytes));
+        return matches(Latin1.text(bytes));
     }
 
     public boolean matches(String name) {
