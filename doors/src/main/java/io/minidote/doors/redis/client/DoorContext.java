@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.client;
 
+import java.util.Optional;
 import io.minidote.base.Bytes;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.stream.StreamReaders;
@@ -179,6 +180,10 @@ public final class DoorContext implements ScriptContext {
         return connections.keySet().stream()
                 .sorted(Comparator.comparingLong(each -> each.clientInfo().id))
                 .toList();
+    }
+
+    public Optional<Connected> connection(long id) {
+        return connections.keySet().stream().filter(each -> each.clientInfo().id == id).findAny();
     }
 
     /// Refuses the updates that wait behind a script which has been running for too long. Later

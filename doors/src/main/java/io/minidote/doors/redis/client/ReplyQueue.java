@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /// thread makes them.
 ///
 /// Later requests are usually begun before earlier ones are answered. Two things prevent that: a
-/// _barrier_, a request that all later ones wait for ([#addBarrier]), and a request that is _held_
+/// _barrier_, a request that all later ones wait for ([#barrier]), and a request that is _held_
 /// until a condition is met ([#hold]). Runs on the connection's event loop.
 public final class ReplyQueue {
 
@@ -324,7 +324,7 @@ public final class ReplyQueue {
 
     /// Adds a request that has begun and that all later ones wait for. Its reply goes through
     /// [#liftBarrier].
-    public void addBarrier(Pending waiting) {
+    private void addBarrier(Pending waiting) {
         add(waiting);
         raiseBarrier();
     }

@@ -372,9 +372,7 @@ public final class BlockingRequests {
             return;
         }
         var waiting = barrier();
-        client.door().connections().stream()
-                .filter(each -> each.clientInfo().id == id.getAsLong())
-                .findAny()
+        client.door().connection(id.getAsLong())
                 .ifPresentOrElse(
                         other ->
                                 other.thread()

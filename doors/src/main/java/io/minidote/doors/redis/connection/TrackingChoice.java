@@ -95,9 +95,7 @@ record TrackingChoice(Optional<Mode> mode, boolean caching) {
                         return refuse(Errors.NOT_AN_INTEGER);
                     }
                     options.target =
-                            client.door().connections().stream()
-                                    .filter(each -> each.clientInfo().id == other.getAsLong())
-                                    .findAny();
+                            client.door().connection(other.getAsLong());
                     if (options.target.isEmpty()) {
                         return refuse(
                                 Answer.error("The client ID you want redirect to does not exist"));

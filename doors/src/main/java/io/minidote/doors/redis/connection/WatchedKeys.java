@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.state.Location;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Limits;
@@ -12,11 +13,11 @@ import java.util.Set;
 /// The keys that a client watches, each with the clock at that time.
 final class WatchedKeys {
 
-    private record Place(Bytes bucket, Bytes key) {}
+    
 
     private final Limits limits;
     private final List<WatchCall> calls = new ArrayList<>();
-    private final Set<Place> places = new HashSet<>(); // never iterated
+    private final Set<Location> places = new HashSet<>(); // never iterated
     private long bytes;
 
     WatchedKeys(Limits limits) {
@@ -43,7 +44,7 @@ final class WatchedKeys {
         bytes += request.weight();
         var keys = new ArrayList<Bytes>();
         for (var key : request.from(1)) {
-            if (places.add(new Place(request.bucket(), key))) {
+            if (places.add(new Location(request.bucket(), key))) {
                 keys.add(key);
             }
         }
