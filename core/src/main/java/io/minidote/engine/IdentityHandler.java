@@ -20,8 +20,6 @@ import java.util.TreeSet;
 /// never continue as the same replica. [IdentityCheck] knows how far that is.
 record IdentityHandler(ReplicaContext context, Writer writer, Accusations accusations) {
 
-
-
     /// Begins the comparison of a replica that starts with data.
     ///
     /// @param atMost how long the members are waited for if none is reachable

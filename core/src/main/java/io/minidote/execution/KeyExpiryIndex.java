@@ -223,7 +223,9 @@ public final class KeyExpiryIndex {
 
     /// The keys that expire up to `millis`, the earliest first, at most `most`.
     public List<Location> upTo(long millis, int most) {
-        return entries.ceiling(LEFT_OVER) > millis ? List.of() : find(entries, LEFT_OVER, millis, most, _ -> true);
+        return entries.ceiling(LEFT_OVER) > millis
+                ? List.of()
+                : find(entries, LEFT_OVER, millis, most, _ -> true);
     }
 
     /// The keys of some buckets with a time from `from` to `upTo`: the deferred ones, then the

@@ -39,7 +39,8 @@ public interface Bucket {
             BiConsumer<Bytes, List<DataType<?, ?, ?>>> action);
 
     /// Passes all `wanted` keys at which clients see an object to `action`, as a whole walk does.
-    default void forEach(Predicate<Bytes> wanted, BiConsumer<Bytes, List<DataType<?, ?, ?>>> action) {
+    default void forEach(
+            Predicate<Bytes> wanted, BiConsumer<Bytes, List<DataType<?, ?, ?>>> action) {
         var place = 0L;
         do {
             place = walk(place, 1_000, wanted, action);

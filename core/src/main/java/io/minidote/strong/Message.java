@@ -161,6 +161,6 @@ sealed interface Message {
     }
 
     private static Optional<Bytes> readCommand(CausalReader in) {
- return in.readBoolean() ? Optional.of(in.readBytes()) : Optional.empty();
+        return in.readBoolean() ? Optional.of(in.readBytes()) : Optional.empty();
     }
 }

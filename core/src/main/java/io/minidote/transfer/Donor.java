@@ -375,7 +375,8 @@ public final class Donor {
         } else if (isSilent(transfer, isCovered ? SILENT : patience(transfer))) {
             abandon(transfer, "the receiver is silent");
         } else if (transfer.meter.tick(now)) {
-            context.note("sending the state to %s: %s".formatted(transfer.to, status(transfer).text()));
+            context.note(
+                    "sending the state to %s: %s".formatted(transfer.to, status(transfer).text()));
         }
     }
 
@@ -394,7 +395,8 @@ public final class Donor {
     private void complete(Transfer transfer) {
         whole++;
         transfer.meter.advanceTo(transfer.meter.total());
-        context.note("sent the state to %s: %s".formatted(transfer.to, transfer.meter.summary(now)));
+        context.note(
+                "sent the state to %s: %s".formatted(transfer.to, transfer.meter.summary(now)));
         keptLog.sent(transfer.to, now);
         end(transfer);
     }

@@ -398,7 +398,8 @@ public final class StateFetcher {
     private void arrived(Fetch fetch) {
         fetch.step = Step.LOADING;
         fetch.meter.expect(fetch.meter.bytes());
-        context.note("fetched the state of %s: %s".formatted(fetch.donor, fetch.meter.summary(now)));
+        context.note(
+                "fetched the state of %s: %s".formatted(fetch.donor, fetch.meter.summary(now)));
         if (!fetch.isResumable()) {
             ask(fetch); // such a donor holds a view until the last chunk is acknowledged
         }
@@ -574,7 +575,9 @@ public final class StateFetcher {
             }
         } else {
             if (fetch.meter.tick(now)) {
-                context.note("fetching the state of %s: %s".formatted(fetch.donor, fetch.status().text()));
+                context.note(
+                        "fetching the state of %s: %s"
+                                .formatted(fetch.donor, fetch.status().text()));
             }
             if (fetch.step == Step.RECEIVING
                     && !isLagging(fetch)

@@ -1,8 +1,8 @@
 package io.minidote.http;
 
-import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.base.Latin1;
 import io.minidote.budget.Price;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.SessionToken;
@@ -103,9 +103,7 @@ record Call(
 
     /// The same for values that need not be text, such as keys.
     List<Bytes> bytes(String name) {
-        return query.getOrDefault(name, List.of()).stream()
-                .map(value -> Latin1.bytes(value))
-                .toList();
+        return query.getOrDefault(name, List.of()).stream().map(Latin1::bytes).toList();
     }
 
     /// The value of an integer parameter.

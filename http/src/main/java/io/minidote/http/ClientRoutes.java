@@ -18,8 +18,6 @@ record ClientRoutes(HttpBackend backend, Gate gate) {
     private static final String COUNT = "count";
     private static final int USUAL = 500;
 
-
-
     List<Route> routes() {
         return List.of(
                 Route.get(

@@ -37,8 +37,6 @@ record DocumentRoutes(ReplicaRequests replica) {
     private static final String JSON_PATCH = "application/json-patch+json";
     private static final String EXISTS = "the document exists";
 
-
-
     List<Route> routes() {
         return List.of(
                 Route.get(

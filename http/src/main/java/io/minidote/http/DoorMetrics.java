@@ -17,8 +17,6 @@ record DoorMetrics(HttpBackend backend, HttpStatistics http) implements MultiCol
 
     private static final String COMMAND = "command";
 
-
-
     @Override
     public MetricSnapshots collect() {
         var metrics = new MetricsBuilder();

@@ -41,8 +41,6 @@ record Gate(ReplicaAccess replica, Optional<Users> users) {
 
     private static final String BASIC = "Basic ";
 
-
-
     /// Null without shards.
     @Nullable ShardMap shards() {
         return replica.shards();

@@ -1,7 +1,7 @@
 package io.minidote.http;
 
-import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
+import io.minidote.base.Latin1;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
@@ -33,8 +33,6 @@ record KeyRoutes(ReplicaRequests replica) {
 
     private static final int MOST = 1_000;
     private static final int USUAL = 100;
-
-
 
     List<Route> routes() {
         return List.of(

@@ -38,8 +38,6 @@ record LifetimeRoutes(HttpBackend backend, ReplicaRequests replica) {
         Answer on(Writing writing, Bytes bucket, Bytes key);
     }
 
-
-
     List<Route> routes() {
         return List.of(
                 Route.delete(

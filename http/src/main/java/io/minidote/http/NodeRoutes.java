@@ -18,8 +18,6 @@ import java.util.concurrent.CompletableFuture;
 /// @param nodes the addresses of the consoles of other nodes
 record NodeRoutes(HttpBackend backend, Gate gate, Pulse pulse, List<String> nodes) {
 
-
-
     List<Route> routes() {
         return List.of(
                 Route.get(

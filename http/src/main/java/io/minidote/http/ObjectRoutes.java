@@ -15,8 +15,6 @@ record ObjectRoutes(ReplicaRequests replica) {
     private static final String OBJECT = "/v1/objects/{bucket}/{type}/{key}";
     static final String ELEMENTS = "elements";
 
-
-
     List<Route> routes() {
         return List.of(
                 Route.get(

@@ -165,16 +165,19 @@ public final class SendQueue {
 
     /// The same for a consumer that takes nothing from the lanes after `last`.
     public void await(long nanos, Priority last) throws InterruptedException {
-        try (var _ = lock.hold()) { try { awaited = last;
-            var isEmpty =
-                    bytes == 0
-                            || Stream.of(Priority.values())
-                                    .filter(priority -> priority.compareTo(last) <= 0)
-                                    .allMatch(priority -> lane(priority).isEmpty());
-            lock.await(isEmpty && !closed ? nanos : 0);
-        } finally {
-            awaited = null;
-            } }
+        try (var _ = lock.hold()) {
+            try {
+                awaited = last;
+                var isEmpty =
+                        bytes == 0
+                                || Stream.of(Priority.values())
+                                        .filter(priority -> priority.compareTo(last) <= 0)
+                                        .allMatch(priority -> lane(priority).isEmpty());
+                lock.await(isEmpty && !closed ? nanos : 0);
+            } finally {
+                awaited = null;
+            }
+        }
     }
 
     /// Returns after a nudge, once closed, or when the time is over, even if the queue is empty.

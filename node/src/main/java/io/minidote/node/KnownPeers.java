@@ -27,8 +27,6 @@ record KnownPeers(Optional<Path> folder) {
     private static final String PEERS = "peers";
     private static final String OWN = "address";
 
-
-
     List<PeerAddress> read() {
         return Stream.concat(read(PEERS).stream(), read(OWN).stream()).toList();
     }

@@ -34,8 +34,6 @@ record StrongAdministration(Node node) {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
-
-
     Answer run(List<String> words) {
         try {
             return new Answer.Told(

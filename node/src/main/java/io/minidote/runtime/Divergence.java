@@ -40,7 +40,8 @@ public record Divergence(ReplicaId of, long common, ReplicaId copy) {
             return Optional.empty();
         }
         var common = Long.parseLong(new String(disk.read(FILE).array(), StandardCharsets.US_ASCII));
-        return Optional.of(new Divergence(of, common, new ReplicaId(of.name(), ~next.incarnation())));
+        return Optional.of(
+                new Divergence(of, common, new ReplicaId(of.name(), ~next.incarnation())));
     }
 
     /// A later transaction of the copy, with the name of the copy.

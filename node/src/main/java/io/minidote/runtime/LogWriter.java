@@ -268,7 +268,10 @@ public final class LogWriter {
     /// Lets the housekeeping make room for a peer's state of about this size.
     void expectState(long bytes) {
         var incarnation = current.get();
-        housekeeping.execute(() -> runOrFail(incarnation, () -> archive.expectState(incarnation, gateway.view().stable(), bytes)));
+        housekeeping.execute(() ->
+                runOrFail(
+                        incarnation,
+                        () -> archive.expectState(incarnation, gateway.view().stable(), bytes)));
     }
 
     // --- meanwhile

@@ -19,8 +19,6 @@ record FileFolders(Path root) implements Folders {
 
     private static final int LONGEST_SECONDS = 5;
 
-
-
     @Override
     public Disk in(String path) {
         return FileDisk.in(root.resolve(path));

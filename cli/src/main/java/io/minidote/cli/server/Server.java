@@ -149,9 +149,12 @@ public final class Server implements AutoCloseable {
             return new Http(Optional.of(HttpDoor.open(options, backend)), "");
         } catch (IOException failed) {
             if (configuration.isSet(Setting.HTTP_PORT) || configuration.isSet(Setting.HTTP_HOST)) {
-                throw cannotListen("HTTP", configuration, Setting.HTTP_HOST, Setting.HTTP_PORT, failed);
+                throw cannotListen(
+                        "HTTP", configuration, Setting.HTTP_HOST, Setting.HTTP_PORT, failed);
             }
-            return new Http(Optional.empty(), trouble(configuration, Setting.HTTP_HOST, Setting.HTTP_PORT, failed));
+            return new Http(
+                    Optional.empty(),
+                    trouble(configuration, Setting.HTTP_HOST, Setting.HTTP_PORT, failed));
         }
     }
 
@@ -163,7 +166,8 @@ public final class Server implements AutoCloseable {
         try {
             return new RedisPort(configuration, node, administration, security).open();
         } catch (IOException failed) {
-            throw cannotListen("Redis clients", configuration, Setting.REDIS_HOST, Setting.REDIS_PORT, failed);
+            throw cannotListen(
+                    "Redis clients", configuration, Setting.REDIS_HOST, Setting.REDIS_PORT, failed);
         }
     }
 
@@ -201,19 +205,35 @@ public final class Server implements AutoCloseable {
             if (failed.getCause() instanceof SocketException
                     || failed.getCause() instanceof UnknownHostException
                     || failed.getCause() instanceof UnresolvedAddressException) {
-                throw cannotListen("peers", configuration, Setting.PEER_HOST, Setting.PEER_PORT, failed);
- }
- throw new CommandFailed(ExitCode.NODE_STOPPED, "the node cannot start: " + message(failed), failed);
- }
- }
-
-    private static CommandFailed cannotListen(String callers, Configuration configuration, Setting<?> host, Setting<?> port, IOException failed) {
-        var trouble = trouble(configuration, host, port, failed);
-        return new CommandFailed(ExitCode.PORT_IN_USE, "cannot listen for %s at %s; %s and %s choose another place".formatted(callers, trouble, host.flag(), port.flag()), failed);
+                throw cannotListen(
+                        "peers", configuration, Setting.PEER_HOST, Setting.PEER_PORT, failed);
+            }
+            throw new CommandFailed(
+                    ExitCode.NODE_STOPPED, "the node cannot start: " + message(failed), failed);
+        }
     }
 
-    private static String trouble(Configuration configuration, Setting<?> host, Setting<?> port, IOException failed) {
-        return "%s:%s: %s".formatted(configuration.text(host), configuration.text(port), whyNotListening(failed));
+    private static CommandFailed cannotListen(
+            String callers,
+            Configuration configuration,
+            Setting<?> host,
+            Setting<?> port,
+            IOException failed) {
+        var trouble = trouble(configuration, host, port, failed);
+        return new CommandFailed(
+                ExitCode.PORT_IN_USE,
+                "cannot listen for %s at %s; %s and %s choose another place"
+                        .formatted(callers, trouble, host.flag(), port.flag()),
+                failed);
+    }
+
+    private static String trouble(
+            Configuration configuration, Setting<?> host, Setting<?> port, IOException failed) {
+        return "%s:%s: %s"
+                .formatted(
+                        configuration.text(host),
+                        configuration.text(port),
+                        whyNotListening(failed));
     }
 
     /// Translates an error of the system or the network library.

@@ -95,7 +95,9 @@ final class ShardLinks implements AutoCloseable {
                 switch (connection.receive()) {
                     case Reply.Many(var message) -> {
                         if (isExpected) {
-                            door.deliver(Latin1.bytes(message.getFirst().text()), Latin1.bytes(message.getLast().text()));
+                            door.deliver(
+                                    Latin1.bytes(message.getFirst().text()),
+                                    Latin1.bytes(message.getLast().text()));
                         }
                     }
                     case Reply.Text(var info) when !info.equals("OK") -> {

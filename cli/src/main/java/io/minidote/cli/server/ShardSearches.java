@@ -1,7 +1,7 @@
 package io.minidote.cli.server;
 
-import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
+import io.minidote.base.Latin1;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.client.ShardLogin;
@@ -57,10 +57,7 @@ final class ShardSearches implements ShardTransport, AutoCloseable {
             throws IOException {
         var isKept = false;
         try {
-            var reply =
-                    connection.call(
-                            "FT._SHARD",
-                            Latin1.text(message));
+            var reply = connection.call("FT._SHARD", Latin1.text(message));
             if (reply instanceof Reply.Failure(var error)) {
                 throw new IOException(
                         error.startsWith("NOPERM")

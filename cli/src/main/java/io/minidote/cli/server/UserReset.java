@@ -19,8 +19,6 @@ record UserReset(ReplicaAccess replica, Users users) {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final long EVERY_MILLIS = 100;
 
-
-
     void begin() {
         Thread.ofPlatform().daemon().name("reset-users").start(this::run);
     }

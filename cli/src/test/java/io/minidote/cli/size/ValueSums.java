@@ -1,7 +1,7 @@
 package io.minidote.cli.size;
 
-import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
+import io.minidote.base.Latin1;
 import io.minidote.crdt.Pieces.Verb;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.pieces.Piece;

@@ -1,8 +1,7 @@
 package io.minidote.doors.redis;
 
-
-import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
+import io.minidote.base.Latin1;
 import io.minidote.doors.redis.connection.Connection;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;

@@ -235,8 +235,7 @@ public final class RedisDoor implements AutoCloseable {
 
     /// Closes the connection of a client. Returns false if no client has this id.
     public boolean disconnect(long id) {
-        var found =
-                context.connection(id);
+        var found = context.connection(id);
         found.ifPresent(Connected::close);
         return found.isPresent();
     }

@@ -28,8 +28,7 @@ final class FailedLogins {
 
     private final LongSupplier nanos;
 
-    private final Map<String, Recent> byAddress =
-            Logins.recent(MOST_ADDRESSES);
+    private final Map<String, Recent> byAddress = Logins.recent(MOST_ADDRESSES);
 
     /// Since the last log line.
     private final Map<String, Integer> untold = new TreeMap<>();

@@ -1,8 +1,8 @@
 package io.minidote.doors.users;
 
-import io.minidote.base.Latin1;
-import io.minidote.base.Fingerprint;
 import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
+import io.minidote.base.Latin1;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.SecureRandom;

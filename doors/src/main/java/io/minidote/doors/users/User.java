@@ -1,7 +1,7 @@
 package io.minidote.doors.users;
 
-import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
+import io.minidote.base.Latin1;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

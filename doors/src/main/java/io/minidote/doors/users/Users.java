@@ -1,8 +1,8 @@
 package io.minidote.doors.users;
 
-import io.minidote.base.Latin1;
-import io.minidote.base.Fingerprint;
 import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
+import io.minidote.base.Latin1;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.MultiValueRegister;
 import io.minidote.crdt.MultiValueRegister.Operation;
@@ -43,7 +43,6 @@ public final class Users implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Users.class);
 
     private static final Bytes DELETED = Bytes.of("deleted");
-
 
     private final KnownCommands known;
 
@@ -151,7 +150,10 @@ public final class Users implements AutoCloseable {
     public SortedMap<Bytes, User> all(UserData data) {
         var all = new TreeMap<Bytes, User>();
         find(data, DEFAULT).ifPresent(user -> all.put(DEFAULT, user));
-        data.bucket(BUCKET).forEach(_ -> true, (name, _) -> find(data, name).ifPresent(user -> all.put(name, user)));
+        data.bucket(BUCKET)
+                .forEach(
+                        _ -> true,
+                        (name, _) -> find(data, name).ifPresent(user -> all.put(name, user)));
         return Collections.unmodifiableSortedMap(all);
     }
 
@@ -183,7 +185,7 @@ public final class Users implements AutoCloseable {
         var members = view.membership().members();
         var cluster = members.isEmpty() ? "" : members.first().toString();
         var seed = Latin1.bytes("minidote " + cluster + " " + Latin1.text(name));
-var hash = Fingerprint.sha256().digest(seed.toArray());
+        var hash = Fingerprint.sha256().digest(seed.toArray());
         return HexFormat.of().formatHex(hash, 0, 16);
     }
 

@@ -1,7 +1,7 @@
 package io.minidote.migration.backup;
 
-import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
+import io.minidote.base.Latin1;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.ExitCode;
 import io.minidote.doors.redis.backup.Portion;
@@ -102,11 +102,7 @@ public final class BackupFile {
         }
 
         public Entry with(Portion portion) {
-            return new Entry(
-                    bucket,
-                    key,
-                    expires,
-                    Latin1.text(portion.write()));
+            return new Entry(bucket, key, expires, Latin1.text(portion.write()));
         }
     }
 

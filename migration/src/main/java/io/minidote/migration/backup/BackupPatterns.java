@@ -155,8 +155,7 @@ final class BackupPatterns {
         for (var pattern : lacking) {
             if (add(connection, pattern, problems.isEmpty() ? "30s" : "0ms")
                     instanceof Reply.Failure(var error)) {
-                problems.add(
-                        pattern + shard.owner().place() + ": " + Latin1.bytes(error).text());
+                problems.add(pattern + shard.owner().place() + ": " + Latin1.bytes(error).text());
             }
         }
         return problems;

@@ -4,8 +4,8 @@ import static java.nio.file.StandardOpenOption.DELETE_ON_CLOSE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
+import io.minidote.base.Latin1;
 import io.minidote.base.PersistentMap;
 import java.io.EOFException;
 import java.io.IOException;

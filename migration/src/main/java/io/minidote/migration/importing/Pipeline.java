@@ -1,7 +1,7 @@
 package io.minidote.migration.importing;
 
-import io.minidote.base.Latin1;
 import io.minidote.base.ByteWriter;
+import io.minidote.base.Latin1;
 import io.minidote.client.Reply;
 import io.minidote.doors.redis.ingest.ImportBatch;
 import io.minidote.doors.redis.ingest.ItemCodec;
@@ -234,9 +234,7 @@ final class Pipeline {
     private void noteSkipped(Reply reply) {
         if (reply instanceof Reply.Many(var all)) {
             for (var skipped : all) {
-                progress.note(
-                        "skipped %s",
-                        Latin1.bytes(skipped.text()));
+                progress.note("skipped %s", Latin1.bytes(skipped.text()));
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.minidote.search.index;
 
-import io.minidote.base.Fingerprint;
 import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
 import io.minidote.search.schema.Attribute;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -72,7 +72,11 @@ final class Layout {
             return new BytesRef(bytes);
         }
         var digest = Fingerprint.sha256().digest(bytes);
-return new BytesRef(ByteBuffer.allocate(LONGEST_TERM + digest.length).put(bytes, 0, LONGEST_TERM).put(digest).array());
+        return new BytesRef(
+                ByteBuffer.allocate(LONGEST_TERM + digest.length)
+                        .put(bytes, 0, LONGEST_TERM)
+                        .put(digest)
+                        .array());
     }
 
     static Bytes bytes(BytesRef ref) {

@@ -186,12 +186,13 @@ record EditCommands(Node node, CommandGroup group) {
 
     private void start(Connection connection, Supplier<Outcome> action) {
         var outcome = SearchService.inBackground(action).exceptionally(EditCommands::failure);
-        Function<Outcome, Answer> reply = done -> {
- connection.session().wrote(done.wrote);
- connection.session().saw(node.view().clock());
- return done.reply;
- };
- var _ = outcome.thenAccept(connection.replyQueue().barrier(reply));
+        Function<Outcome, Answer> reply =
+                done -> {
+                    connection.session().wrote(done.wrote);
+                    connection.session().saw(node.view().clock());
+                    return done.reply;
+                };
+        var _ = outcome.thenAccept(connection.replyQueue().barrier(reply));
     }
 
     private static Outcome failure(Throwable failed) {

@@ -27,7 +27,10 @@ public record IndexCounts(Searcher.Counts counts, double progress) {
     /// the documents that are indexed so far won't do.
     static IndexCounts byScan(View view, Bytes bucket, Definition definition, double progress) {
         var count = new long[1];
-        view.bucket(bucket).forEach(definition::covers, (_, types) -> count[0] += Source.isShown(definition, types) ? 1 : 0);
+        view.bucket(bucket)
+                .forEach(
+                        definition::covers,
+                        (_, types) -> count[0] += Source.isShown(definition, types) ? 1 : 0);
         return new IndexCounts(
                 new Searcher.Counts(count[0], 0, Bytes.EMPTY, Bytes.EMPTY), progress);
     }

@@ -193,7 +193,7 @@ public final class Outgoing {
     /// @param inTurn whether the message must not overtake replies
     public void hear(Answer answer, long bytes, boolean inTurn, BooleanSupplier isWanted) {
         messages.add(new Message(answer, bytes, inTurn, isWanted));
-untaken.waits(bytes);
+        untaken.waits(bytes);
         if (untaken.bytes() > door.options().limits().clientOutput()) {
             door.counters().answersTooLong.increment();
             client.connected().close();

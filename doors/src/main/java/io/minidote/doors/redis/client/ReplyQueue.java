@@ -1,6 +1,5 @@
 package io.minidote.doors.redis.client;
 
-import java.util.function.Function;
 import io.minidote.budget.HeapFull;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Errors;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -338,7 +338,10 @@ public final class ReplyQueue {
 
     /// A request that is answered by [Pending.Waiting#accept], which lets the later ones begin.
     public <T> Pending.Waiting<T> waiting(Function<T, Answer> meaning) {
-        return new Pending.Waiting<>(client.replyMode().protocol(), result -> liftBarrier(meaning.apply(result)), client::wake);
+        return new Pending.Waiting<>(
+                client.replyMode().protocol(),
+                result -> liftBarrier(meaning.apply(result)),
+                client::wake);
     }
 
     private void raiseBarrier() {

@@ -215,7 +215,8 @@ public final class BlockingRequests {
         replyQueue.whenAlone(() -> {
             var replica = client.replica();
             var waiting =
-                    replyQueue.barrier((Response response) -> response instanceof Response.Opened opened
+                    replyQueue.barrier((Response response) ->
+                            response instanceof Response.Opened opened
                                     ? begin.apply(opened)
                                     : answer(response));
             replica.open(
@@ -262,7 +263,9 @@ public final class BlockingRequests {
     public void at(Request request) {
         switch (PointInTimeRead.of(request, exports)) {
             case PointInTimeRead.Wrong(var why) -> replyQueue.reply(why);
-            case PointInTimeRead.Question(var then, var scope, var meaning) -> { var waiting = replyQueue.barrier((Response response) -> {
+            case PointInTimeRead.Question(var then, var scope, var meaning) -> {
+                var waiting =
+                        replyQueue.barrier((Response response) -> {
                             if (response instanceof Response.Covered(var view)) {
                                 session.saw(view.clock());
                                 try (var _ = Charges.open()) {
@@ -331,11 +334,7 @@ public final class BlockingRequests {
             return;
         }
         replyQueue.whenAlone(() ->
-                copies(
-                        request,
-                        2,
-                        have ->
-                                Answer.many(Answer.number(here), Answer.number(have))));
+                copies(request, 2, have -> Answer.many(Answer.number(here), Answer.number(have))));
     }
 
     /// Lets later requests wait for the reply to the current one.
@@ -372,7 +371,8 @@ public final class BlockingRequests {
             return;
         }
         var waiting = barrier();
-        client.door().connection(id.getAsLong())
+        client.door()
+                .connection(id.getAsLong())
                 .ifPresentOrElse(
                         other ->
                                 other.thread()

@@ -112,8 +112,6 @@ sealed interface PointInTimeRead {
     private static Question question(
             PointInTime then, Scope scope, Command.Reading reading, Request request) {
         return new Question(
-                then,
-                scope,
-                view -> reading.answer(ReadContext.atTimeOf(view), request));
+                then, scope, view -> reading.answer(ReadContext.atTimeOf(view), request));
     }
 }

@@ -32,9 +32,9 @@ final class PreparedReads {
                     };
             if (context.isDone()) {
                 replyQueue.reply(answer.apply(context.join()));
-                } else {
-var _ = context.thenAccept(replyQueue.barrier(answer));
-}
+            } else {
+                var _ = context.thenAccept(replyQueue.barrier(answer));
+            }
         });
     }
 }

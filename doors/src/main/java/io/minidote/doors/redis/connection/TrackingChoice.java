@@ -94,8 +94,7 @@ record TrackingChoice(Optional<Mode> mode, boolean caching) {
                     if (other.isEmpty()) {
                         return refuse(Errors.NOT_AN_INTEGER);
                     }
-                    options.target =
-                            client.door().connection(other.getAsLong());
+                    options.target = client.door().connection(other.getAsLong());
                     if (options.target.isEmpty()) {
                         return refuse(
                                 Answer.error("The client ID you want redirect to does not exist"));

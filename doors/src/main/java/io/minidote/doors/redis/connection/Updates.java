@@ -373,7 +373,7 @@ public final class Updates {
             replyQueue.reply(Errors.SYNTAX);
             return;
         }
-        var waiting = replyQueue.barrier((Response response) -> updated(response));
+        var waiting = replyQueue.barrier(this::updated);
         var ended = client.door().acceptedWrites().beginFlush();
         new DatabaseFlush(
                         client.lastingReplica(),

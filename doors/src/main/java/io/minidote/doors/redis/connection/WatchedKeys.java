@@ -1,9 +1,9 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.state.Location;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Limits;
+import io.minidote.state.Location;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -12,8 +12,6 @@ import java.util.Set;
 
 /// The keys that a client watches, each with the clock at that time.
 final class WatchedKeys {
-
-    
 
     private final Limits limits;
     private final List<WatchCall> calls = new ArrayList<>();

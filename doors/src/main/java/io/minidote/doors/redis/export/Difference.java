@@ -78,8 +78,7 @@ final class Difference {
     /// Writes the content of a view that its file for a follower lacks.
     void writeRest(View view, Dialect file) {
         var isOldest = file == Dialect.OLDEST;
-        if (isOldest
-                && !FunctionLibraries.all(ReadContext.atTimeOf(view)).isEmpty()) {
+        if (isOldest && !FunctionLibraries.all(ReadContext.atTimeOf(view)).isEmpty()) {
             writeFunctions(view);
         }
         RedisKey.forEach(

@@ -31,9 +31,7 @@ final class FollowerVersion {
     Dialect dialect(View view) {
         return isRecent
                         || (hasHistory
-                                && !FunctionLibraries.all(
-                                                ReadContext.atTimeOf(view))
-                                        .isEmpty())
+                                && !FunctionLibraries.all(ReadContext.atTimeOf(view)).isEmpty())
                 ? Dialect.FOLLOWER
                 : Dialect.OLDEST;
     }

@@ -122,7 +122,10 @@ public final class Ingest {
     }
 
     private static Answer state(Writing writing, Request request) {
-        return Answer.many(new Answer.Bulk(POSITION.get(writing)), Answer.number(skipped(writing)), Answer.bulk(obstacle(writing)));
+        return Answer.many(
+                new Answer.Bulk(POSITION.get(writing)),
+                Answer.number(skipped(writing)),
+                Answer.bulk(obstacle(writing)));
     }
 
     private static long skipped(Writing writing) {

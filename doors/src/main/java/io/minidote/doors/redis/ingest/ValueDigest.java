@@ -3,9 +3,9 @@ package io.minidote.doors.redis.ingest;
 import static io.minidote.doors.redis.types.RedisType.PAGE;
 import static io.minidote.doors.redis.types.RedisType.walk;
 
-import io.minidote.base.Fingerprint;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Fingerprint;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;

@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.protocol;
 
-import io.minidote.base.Latin1;
 import io.minidote.base.Bytes;
+import io.minidote.base.Latin1;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 

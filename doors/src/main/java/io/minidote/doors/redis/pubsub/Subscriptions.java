@@ -226,7 +226,7 @@ public final class Subscriptions {
         if (!subscribers.isEmpty()) {
             var channel = message.channel();
             var kind = isShard(channel) ? "smessage" : "message";
-var answer = push(kind, shown(channel), message.text());
+            var answer = push(kind, shown(channel), message.text());
             var heard = new Message(shown(channel), Optional.empty(), key, answer, bytes);
             subscribers.forEach(each -> deliveries.add(new Delivery(each, heard)));
         }
@@ -235,8 +235,7 @@ var answer = push(kind, shown(channel), message.text());
         }
         patterns.forEach((pattern, listeners) -> {
             if (listeners.glob().matches(message.channel())) {
-                var answer =
-                        push("pmessage", pattern, message.channel(), message.text());
+                var answer = push("pmessage", pattern, message.channel(), message.text());
                 var heard =
                         new Message(
                                 message.channel(),
@@ -254,8 +253,8 @@ var answer = push(kind, shown(channel), message.text());
         var all = new ArrayList<Answer>(words.length + 1);
         all.add(Answer.bulk(kind));
         for (var word : words) {
-all.add(new Answer.Bulk(word));
-}
+            all.add(new Answer.Bulk(word));
+        }
         return new Answer.Push(all);
     }
 

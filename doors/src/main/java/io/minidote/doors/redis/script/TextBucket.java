@@ -15,7 +15,6 @@ import java.util.TreeMap;
 /// after a restart.
 record TextBucket(Bytes bucket) {
 
-
     private Key<LastWriterWinsRegister, Operation, Operation> key(Bytes name) {
         return new Key<>(bucket, name, LastWriterWinsRegister.TYPE);
     }
@@ -35,7 +34,10 @@ record TextBucket(Bytes bucket) {
 
     SortedMap<Bytes, Bytes> all(ReadContext context) {
         var all = new TreeMap<Bytes, Bytes>();
-        context.bucket(bucket).forEach(_ -> true, (name, _) -> find(context, name).ifPresent(text -> all.put(name, text)));
+        context.bucket(bucket)
+                .forEach(
+                        _ -> true,
+                        (name, _) -> find(context, name).ifPresent(text -> all.put(name, text)));
         return Collections.unmodifiableSortedMap(all);
     }
 }
