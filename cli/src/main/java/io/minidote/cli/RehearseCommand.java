@@ -45,6 +45,9 @@ final class RehearseCommand implements Callable<Integer> {
             MINIDOTE.CLOCK
             MINIDOTE.ADMIN status
             INFO
+            COMMAND DOCS
+            INCR number
+            WAIT 2 1000
             """;
 
     @Option(names = "--load", description = "Sends enough requests for profiles.")

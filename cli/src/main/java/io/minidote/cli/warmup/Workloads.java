@@ -13,33 +13,28 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
-/// The commands of typical applications, sent by several clients to each node. The JVM's profiles
-/// of this load go into the start cache.
+/// Writes and reads of strings, sent by several clients to each node. The JVM's profiles of this
+/// load go into the start cache.
 ///
 /// The JVM discards compiled code when it takes a branch that its profile lacks. So the load has
-/// new and present keys, small and large collections, pipelines and single commands.
+/// new and present keys, pipelines and single commands. It has no other data types: a node can
+/// widen a profile, but not narrow it, and code from a wide profile stays slower.
 public final class Workloads {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int CLIENTS = 8;
     private static final int PIPELINE = 16;
 
-    /// Three nodes then run each command 1,500 times, which suffices for a profile.
-    private static final int ROUNDS = 4;
+    /// Three nodes then run each command 2,300 times or more, which suffices for a profile.
+    private static final int ROUNDS = 6;
 
-    /// The steps of each workload. `#` is a random number below 10,000, `%` one below 20, `$` a
-    /// short value and `&` a longer one.
+    /// The steps of each workload. `#` is a random number below 10,000, `$` a short value and `&` a
+    /// longer one.
     private static final List<String> ALL =
             List.of(
                     "SET plain:## $",
                     "SET cached:# & EX 3600",
                     "SET brief:# $ PX 1#; GET cached:#; GET plain:##; MGET cached:# brief:#",
-                    "HGETALL session:#; HSET session:# seen # user % data $; EXPIRE session:# 1800",
-                    "MULTI; INCR limit:#; EXPIRE limit:# 60; EXEC; HINCRBY totals:% f% 1",
-                    "EVAL if(redis.call('INCR',KEYS[1])==1)then(redis.call)('PEXPIRE',KEYS[1],ARGV[1])end 1 limit:# 60000",
-                    "LPUSH queue & &; RPOP queue; SADD set:% m#; SISMEMBER set:% m#; DEL cached:#",
-                    "ZADD top # p:#; ZINCRBY top % p:#; ZREVRANK top p:#; ZREVRANGE top 0 9 WITHSCORES",
-                    "LPUSH timeline:% post:#; LTRIM timeline:% 0 99; LRANGE timeline:% 0 19",
-                    "XADD events MAXLEN ~ 1000 * kind click data $; XREVRANGE events + - COUNT 1",
+                    "SET plain:# $",
                     "SET cached:## $ EX 3600");
 
     private final List<RespConnection> clients = new ArrayList<>();
@@ -100,9 +95,8 @@ public final class Workloads {
         for (var client : senders) {
             for (var i = 0; i < steps; i++) {
                 var number = Integer.toString(random.nextInt(10_000));
-                var few = Integer.toString(random.nextInt(20));
                 for (var command : step) {
-                    client.send(command.stream().map(word -> fill(word, number, few)).toList());
+                    client.send(command.stream().map(word -> fill(word, number)).toList());
                 }
             }
             client.flush();
@@ -116,11 +110,11 @@ public final class Workloads {
         }
     }
 
-    private static String fill(String word, String number, String few) {
+    private static String fill(String word, String number) {
         return switch (word) {
             case "$" -> number + "v".repeat(60);
             case "&" -> number + "v".repeat(300);
-            default -> word.replace("#", number).replace("%", few);
+            default -> word.replace("#", number);
         };
     }
 }
