@@ -15,7 +15,6 @@ import io.prometheus.metrics.model.snapshots.Labels;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 
 /// Collects the metrics of one moment.
 final class MetricsBuilder implements MetricSink {
@@ -31,85 +30,34 @@ final class MetricsBuilder implements MetricSink {
 
     @Override
     public void info(String name, String help, Map<String, String> values) {
+        var point = InfoDataPointSnapshot.builder().labels(labels(values)).build();
+        all.metricSnapshot(InfoSnapshot.builder().name(name).help(help).dataPoint(point).build());
+    }
+
+    @Override
+    public void gauges(String name, String help, List<Point> points) {
+        var gauge = GaugeSnapshot.builder().name(name).help(help);
+        for (var point : points) {
+            var labelled = GaugeDataPointSnapshot.builder().labels(labels(point.labels()));
+            gauge.dataPoint(labelled.value(point.value()).build());
+        }
+        all.metricSnapshot(gauge.build());
+    }
+
+    @Override
+    public void counters(String name, String help, List<Point> points) {
+        var counter = CounterSnapshot.builder().name(name).help(help);
+        for (var point : points) {
+            var labelled = CounterDataPointSnapshot.builder().labels(labels(point.labels()));
+            counter.dataPoint(labelled.value(point.value()).build());
+        }
+        all.metricSnapshot(counter.build());
+    }
+
+    private static Labels labels(Map<String, String> values) {
         var labels = Labels.builder();
         values.forEach(labels::label);
-        all.metricSnapshot(
-                InfoSnapshot.builder()
-                        .name(name)
-                        .help(help)
-                        .dataPoint(InfoDataPointSnapshot.builder().labels(labels.build()).build())
-                        .build());
-    }
-
-    @Override
-    public void gauge(String name, String help, double value) {
-        all.metricSnapshot(
-                GaugeSnapshot.builder()
-                        .name(name)
-                        .help(help)
-                        .dataPoint(GaugeDataPointSnapshot.builder().value(value).build())
-                        .build());
-    }
-
-    @Override
-    public void gauge(String name, String help, OptionalLong value) {
-        var gauge = GaugeSnapshot.builder().name(name).help(help);
-        value.ifPresent(known ->
-                gauge.dataPoint(GaugeDataPointSnapshot.builder().value((double) known).build()));
-        all.metricSnapshot(gauge.build());
-    }
-
-    @Override
-    public void gauge(
-            String name, String help, String label, Map<String, ? extends Number> values) {
-        var gauge = GaugeSnapshot.builder().name(name).help(help);
-        values.forEach((of, value) ->
-                gauge.dataPoint(
-                        GaugeDataPointSnapshot.builder()
-                                .labels(Labels.of(label, of))
-                                .value(value.doubleValue())
-                                .build()));
-        all.metricSnapshot(gauge.build());
-    }
-
-    @Override
-    public void pairs(
-            String name,
-            String help,
-            String keyLabel,
-            String valueLabel,
-            Map<String, String> pairs) {
-        var gauge = GaugeSnapshot.builder().name(name).help(help);
-        pairs.forEach((key, value) ->
-                gauge.dataPoint(
-                        GaugeDataPointSnapshot.builder()
-                                .labels(Labels.of(keyLabel, key, valueLabel, value))
-                                .value(1)
-                                .build()));
-        all.metricSnapshot(gauge.build());
-    }
-
-    @Override
-    public void counter(String name, String help, long value) {
-        all.metricSnapshot(
-                CounterSnapshot.builder()
-                        .name(name)
-                        .help(help)
-                        .dataPoint(CounterDataPointSnapshot.builder().value((double) value).build())
-                        .build());
-    }
-
-    @Override
-    public void counter(
-            String name, String help, String label, Map<String, ? extends Number> values) {
-        var counter = CounterSnapshot.builder().name(name).help(help);
-        values.forEach((of, value) ->
-                counter.dataPoint(
-                        CounterDataPointSnapshot.builder()
-                                .labels(Labels.of(label, of))
-                                .value(value.doubleValue())
-                                .build()));
-        all.metricSnapshot(counter.build());
+        return labels.build();
     }
 
     @Override

@@ -6,12 +6,11 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tag;
-import io.micrometer.core.instrument.Tags;
 import io.minidote.node.NodeStatistics;
 import io.minidote.node.metrics.MetricSink;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Micrometer's registry for Prometheus turns back. For one thread at a time.
 final class MeterSink implements MetricSink {
 
-    private record Series(String name, Tags tags) {}
+    private record Series(String name, Map<String, String> labels) {}
 
     /// The latest value, which the registry reads on its own threads.
     private static final class Sample {
@@ -39,73 +38,43 @@ final class MeterSink implements MetricSink {
 
     @Override
     public void info(String name, String help, Map<String, String> labels) {
-        var tags =
-                labels.entrySet().stream()
-                        .map(label -> Tag.of(label.getKey(), label.getValue()))
-                        .toList();
-        gauge(name + "_info", help, Tags.of(tags), 1);
+        gauges(name + "_info", help, List.of(new Point(labels, 1)));
     }
 
     @Override
-    public void gauge(String name, String help, double value) {
-        gauge(name, help, Tags.empty(), value);
+    public void gauges(String name, String help, List<Point> points) {
+        for (var point : points) {
+            report(
+                    name,
+                    point,
+                    0,
+                    (dotted, sample) ->
+                            Gauge.builder(dotted, sample, it -> it.value)
+                                    .description(help)
+                                    .tags(tags(point))
+                                    .register(registry));
+        }
     }
 
     @Override
-    public void gauge(String name, String help, OptionalLong value) {
-        value.ifPresent(known -> gauge(name, help, known));
+    public void counters(String name, String help, List<Point> points) {
+        for (var point : points) {
+            report(
+                    name,
+                    point,
+                    0,
+                    (dotted, sample) ->
+                            FunctionCounter.builder(dotted, sample, it -> it.value)
+                                    .description(help)
+                                    .tags(tags(point))
+                                    .register(registry));
+        }
     }
 
-    @Override
-    public void gauge(
-            String name, String help, String label, Map<String, ? extends Number> values) {
-        values.forEach((of, value) -> gauge(name, help, Tags.of(label, of), value.doubleValue()));
-    }
-
-    private void gauge(String name, String help, Tags tags, double value) {
-        report(
-                new Series(name, tags),
-                value,
-                0,
-                (dotted, sample) ->
-                        Gauge.builder(dotted, sample, it -> it.value)
-                                .description(help)
-                                .tags(tags)
-                                .register(registry));
-    }
-
-    @Override
-    public void pairs(
-            String name,
-            String help,
-            String keyLabel,
-            String valueLabel,
-            Map<String, String> pairs) {
-        pairs.forEach(
-                (key, value) -> gauge(name, help, Tags.of(keyLabel, key, valueLabel, value), 1));
-    }
-
-    @Override
-    public void counter(String name, String help, long value) {
-        counter(name, help, Tags.empty(), (double) value);
-    }
-
-    @Override
-    public void counter(
-            String name, String help, String label, Map<String, ? extends Number> values) {
-        values.forEach((of, value) -> counter(name, help, Tags.of(label, of), value.doubleValue()));
-    }
-
-    private void counter(String name, String help, Tags tags, double value) {
-        report(
-                new Series(name, tags),
-                value,
-                0,
-                (dotted, sample) ->
-                        FunctionCounter.builder(dotted, sample, it -> it.value)
-                                .description(help)
-                                .tags(tags)
-                                .register(registry));
+    private static List<Tag> tags(Point point) {
+        return point.labels().entrySet().stream()
+                .map(label -> Tag.of(label.getKey(), label.getValue()))
+                .toList();
     }
 
     /// Micrometer takes no finished histogram, so a timer gets the count and the sum.
@@ -113,8 +82,8 @@ final class MeterSink implements MetricSink {
     public void durations(String name, String help, NodeStatistics.Latencies latencies) {
         var count = latencies.counts().stream().mapToLong(Long::longValue).sum();
         report(
-                new Series(name.replace("_seconds", ""), Tags.empty()),
-                latencies.seconds(),
+                name.replace("_seconds", ""),
+                new Point(Map.of(), latencies.seconds()),
                 count,
                 (dotted, sample) ->
                         FunctionTimer.builder(
@@ -128,16 +97,13 @@ final class MeterSink implements MetricSink {
     }
 
     private void report(
-            Series series,
-            double value,
-            long count,
-            BiFunction<String, Sample, Meter> registration) {
-        var sample = samples.computeIfAbsent(series, _ -> new Sample());
-        sample.value = value;
+            String name, Point point, long count, BiFunction<String, Sample, Meter> registration) {
+        var sample = samples.computeIfAbsent(new Series(name, point.labels()), _ -> new Sample());
+        sample.value = point.value();
         sample.count = count;
         sample.isReported = true;
         if (sample.meter == null) {
-            sample.meter = registration.apply(series.name().replace('_', '.'), sample);
+            sample.meter = registration.apply(name.replace('_', '.'), sample);
         }
     }
 
