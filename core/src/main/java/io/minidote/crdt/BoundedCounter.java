@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /// A counter that is never below zero at any replica, without coordination between replicas: each
@@ -389,12 +388,8 @@ public record BoundedCounter(List<Holding> holdings)
 
     @Override
     public BoundedCounter stabilize(VectorClock stable) {
-        return eachRights(rights -> rights.stabilize(stable));
-    }
-
-    private BoundedCounter eachRights(UnaryOperator<OriginTotals> change) {
         var changed = byHolder();
-        changed.replaceAll((_, rights) -> change.apply(rights));
+        changed.replaceAll((_, rights) -> rights.stabilize(stable));
         var after = of(changed);
         return after.equals(this) ? this : after;
     }

@@ -99,7 +99,7 @@ public record Deletions(DotFun<HybridTime> made)
 
     @Override
     public DotSet awaitsStability() {
-        return DotSet.of(made.entries().stream().map(DotFun.Entry::dot).toList()).firsts();
+        return made.dots().firsts();
     }
 
     private static final class Type extends DeclaredType<Deletions, Operation, Operation> {
@@ -120,6 +120,7 @@ public record Deletions(DotFun<HybridTime> made)
                     "deletions of everything at the key that win over concurrent updates");
         }
 
+        /// A deletion has no value that could expire or be reset.
         @Override
         public List<Syntax<Operation>> operations() {
             return List.of(
@@ -127,12 +128,6 @@ public record Deletions(DotFun<HybridTime> made)
                             "delete",
                             "deletes the content of the key, and every update that has not seen it",
                             Operation.DELETE));
-        }
-
-        /// A deletion has no value that could expire or be reset.
-        @Override
-        public Optional<Operation> reset() {
-            return Optional.empty();
         }
 
         /// A deletion applies to all objects of a key.

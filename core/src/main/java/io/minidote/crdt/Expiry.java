@@ -297,23 +297,18 @@ public record Expiry(DotFun<Expiry.Life> lives)
     public Expiry apply(Operation operation, Stamp stamp) {
         var rest = lives.withoutSeen(stamp);
         var time = stamp.time().packed();
-        return new Expiry(
+        var life =
                 switch (operation) {
-                    case Operation.ExpireAt(var millis) ->
-                            rest.with(stamp.dot(), Life.untimed(millis));
-                    case Operation.Persist() -> rest.with(stamp.dot(), Life.untimed(FOREVER));
-                    case Operation.Reset() -> rest;
+                    case Operation.ExpireAt(var millis) -> Life.untimed(millis);
+                    case Operation.Persist() -> Life.untimed(FOREVER);
+                    case Operation.Reset() -> null;
                     case Operation.Give(var until, var since) ->
-                            rest.with(
-                                    stamp.dot(),
-                                    new Life(Kind.GIVEN, until, time, earlier(since, time)));
+                            new Life(Kind.GIVEN, until, time, earlier(since, time));
                     case Operation.Free(var since) ->
-                            rest.with(
-                                    stamp.dot(),
-                                    new Life(Kind.FREE, FOREVER, time, earlier(since, time)));
-                    case Operation.Leave(var until) ->
-                            rest.with(stamp.dot(), new Life(Kind.LEFT, until, time, time));
-                });
+                            new Life(Kind.FREE, FOREVER, time, earlier(since, time));
+                    case Operation.Leave(var until) -> new Life(Kind.LEFT, until, time, time);
+                };
+        return new Expiry(life == null ? rest : rest.with(stamp.dot(), life));
     }
 
     private static long earlier(Optional<HybridTime> since, long time) {

@@ -75,11 +75,7 @@ public record Field<S extends Crdt<S, O, E>, O, E>(Bytes key, DataType<S, O, E> 
         if (type.isEmpty()) {
             throw in.malformed(start, "a data type's number", Integer.toString(number));
         }
-        return of(key, type.get());
-    }
-
-    static <S extends Crdt<S, O, E>, O, E> Field<S, O, E> of(Bytes key, DataType<S, O, E> type) {
-        return new Field<>(key, type);
+        return new Field<>(key, type.get());
     }
 
     static <S extends Crdt<S, O, E>, O, E> void writeEffect(

@@ -148,18 +148,10 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
 
     @Override
     public @Nullable DotSet dots(Crdt<?, ?, ?> object) {
-        if (!(object instanceof StringValue string)
-                || !string.adjusted().totals().isEmpty()
-                || !string.edits().isEmpty()) {
-            return null;
-        }
-        if (string.adjusted().assigned() instanceof DotFun.Entry<?> only) {
-            return only.dot();
-        }
-        var dots = DotSet.EMPTY;
-        for (var entry : string.adjusted().assigned().entries()) {
-            dots = dots.with(entry.dot());
-        }
-        return dots;
+        return object instanceof StringValue string
+                        && string.adjusted().totals().isEmpty()
+                        && string.edits().isEmpty()
+                ? string.adjusted().assigned().dots()
+                : null;
     }
 }

@@ -5,6 +5,7 @@ import io.minidote.base.Quota;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.HidingReset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -193,23 +194,6 @@ record FieldResets(Fields base, boolean dropsLives) {
         editor.put(object.getKey(), object.getKey().type().empty(), object.getValue());
     }
 
-    private static void keep(
-            Field<?, ?, ?> field,
-            Crdt<?, ?, ?> object,
-            List<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>> left) {
-        if (!FieldForm.ANY.isNothing(field, object)) {
-            left.add(Map.entry(field, object));
-        }
-    }
-
-    /// @param all in any order; it is sorted
-    private static Fields of(List<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>> all) {
-        all.sort(Map.Entry.comparingByKey());
-        var editor = new FieldEditor(Fields.NONE);
-        all.forEach(each -> add(each, editor));
-        return editor.build();
-    }
-
     @SuppressWarnings("unchecked") // a field is stored with an object of its type
     private static <S extends Crdt<S, O, E>, O, E> Crdt<?, ?, ?> applied(
             Field.Effect<S, O, E> effect, Crdt<?, ?, ?> object, Stamp stamp) {
@@ -232,10 +216,15 @@ record FieldResets(Fields base, boolean dropsLives) {
             return base.with(base.objects().hidden().sweep(stable, quota, due))
                     .change(due, (_, object) -> object.stabilize(stable, quota));
         }
-        var left = new ArrayList<Map.Entry<Field<?, ?, ?>, Crdt<?, ?, ?>>>();
+        var left = new ArrayList<EntryMap.Merged<Field<?, ?, ?>, Crdt<?, ?, ?>>>();
         quota.spend(base.objects().size());
         base.objects()
-                .forEach((field, object) -> keep(field, object.stabilize(stable, quota), left));
-        return of(left);
+                .forEach((field, object) -> {
+                    Crdt<?, ?, ?> rest = object.stabilize(stable, quota);
+                    if (!FieldForm.ANY.isNothing(field, rest)) {
+                        left.add(new EntryMap.Merged<>(field, field.type().empty(), rest));
+                    }
+                });
+        return FieldEditor.change(Fields.NONE, left);
     }
 }

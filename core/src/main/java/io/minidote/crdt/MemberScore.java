@@ -127,14 +127,7 @@ record MemberScore(Adjusted<Given> adjusted, double shown) implements Weighed {
 
         @Override
         public @Nullable DotSet dots(MemberScore score) {
-            if (!score.adjusted.totals().isEmpty()) {
-                return null;
-            }
-            var dots = DotSet.EMPTY;
-            for (var entry : score.adjusted.assigned().entries()) {
-                dots = dots.with(entry.dot());
-            }
-            return dots;
+            return score.adjusted.totals().isEmpty() ? score.adjusted.assigned().dots() : null;
         }
     }
 }

@@ -26,16 +26,11 @@ final class NestedSyntax {
                 "update",
                 "key type operation …",
                 "changes the object in a field by an operation of its type",
-                words ->
-                        switch (change(words)) {
-                            case Syntax.Parsed.Operation<Field.Change<?, ?, ?>>(var change) ->
-                                    parsed(operation.apply(change));
-                            case Syntax.Parsed.Malformed<Field.Change<?, ?, ?>>(var why) ->
-                                    new Syntax.Parsed.Malformed<>(why);
-                        });
+                words -> parse(words, operation));
     }
 
-    private static Syntax.Parsed<Field.Change<?, ?, ?>> change(List<Bytes> words) {
+    private static <O> Syntax.Parsed<O> parse(
+            List<Bytes> words, Function<Field.Change<?, ?, ?>, O> operation) {
         if (words.size() < 3) {
             return malformed(
                     "update takes a key, a type and an operation with its arguments, not %d arguments",
@@ -46,18 +41,18 @@ final class NestedSyntax {
             return malformed("objects lie at most %d deep in maps, not %d", Fields.DEEPEST, depth);
         }
         return field(words.get(0), words.get(1))
-                .<Syntax.Parsed<Field.Change<?, ?, ?>>>map(field -> change(field, words))
+                .<Syntax.Parsed<O>>map(field -> parse(field, words, operation))
                 .orElseGet(() -> unknownType(words.get(1)));
     }
 
-    private static <S extends Crdt<S, O, E>, O, E> Syntax.Parsed<Field.Change<?, ?, ?>> change(
-            Field<S, O, E> field, List<Bytes> words) {
+    private static <S extends Crdt<S, O, E>, O, E, M> Syntax.Parsed<M> parse(
+            Field<S, O, E> field, List<Bytes> words, Function<Field.Change<?, ?, ?>, M> ofMap) {
         var name = words.get(2).text();
         for (var syntax : field.type().operations()) {
             if (syntax.name().equals(name)) {
                 return switch (syntax.parse().apply(words.subList(3, words.size()))) {
                     case Syntax.Parsed.Operation<O>(var operation) ->
-                            parsed(field.change(operation));
+                            parsed(ofMap.apply(field.change(operation)));
                     case Syntax.Parsed.Malformed<O>(var why) -> new Syntax.Parsed.Malformed<>(why);
                 };
             }
@@ -106,7 +101,7 @@ final class NestedSyntax {
     private static Optional<Field<?, ?, ?>> field(Bytes key, Bytes type) {
         return DataTypes.named(type.text())
                 .filter(DataType::inMaps)
-                .map(named -> Field.of(key, named));
+                .map(named -> new Field<>(key, named));
     }
 
     private static <O> Syntax.Parsed<O> unknownType(Bytes name) {

@@ -6,7 +6,6 @@ import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
-import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import java.time.Instant;
@@ -256,15 +255,12 @@ public record StreamGroup(
             case StreamEffect.Claim(_, var consumer, var millis, var entries) -> {
                 var editor = pending.edit();
                 for (var each : entries) {
-                    deliver(editor, each.id(), claim(each, consumer, millis, stamp), stamp);
+                    var delivery = new Delivery(consumer, millis, each.deliveries(), stamp.time());
+                    deliver(editor, each.id(), delivery, stamp);
                 }
                 yield with(editor.build()).see(consumer, stamp.time().millis(), stamp);
             }
         };
-    }
-
-    private static Delivery claim(Claimed claimed, Bytes consumer, long millis, Stamp stamp) {
-        return new Delivery(consumer, millis, claimed.deliveries(), stamp.time());
     }
 
     private StreamGroup with(DotFun<Place> changed) {

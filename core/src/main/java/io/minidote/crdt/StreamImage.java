@@ -153,9 +153,7 @@ final class StreamImage {
         var pending = PendingEntries.readImage(image);
         var consumers = PersistentMap.<Bytes, DotFun<StreamGroup.Seen>>empty().builder();
         for (var left = image.count(); left > 0; left--) {
-            consumers.put(
-                    image.itemBytes(),
-                    StreamType.readSome(image.rest(), in -> new StreamGroup.Seen(in.readTime())));
+            consumers.put(image.itemBytes(), StreamType.readSeen(image.rest()));
         }
         return new StreamGroup(places, pending, consumers.build());
     }

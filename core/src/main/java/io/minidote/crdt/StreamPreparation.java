@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /// Turns operations on a stream into effects.
 ///
@@ -55,49 +54,35 @@ record StreamPreparation(EntryStream stream, ReplicaId self) {
                     create(group, StreamId.ZERO, VectorClock.EMPTY);
             case StreamOperation.MarkDelivered(var group, var consumer, var upTo) ->
                     ofGroup(
-                            group,
-                            _ ->
-                                    new StreamEffect.Deliver(
-                                            group, consumer, upTo, stream.upTo(upTo), List.of()));
+                            new StreamEffect.Deliver(
+                                    group, consumer, upTo, stream.upTo(upTo), List.of()));
             case StreamOperation.MoveGroup(var group, var after) ->
-                    ofGroup(
-                            group,
-                            _ -> new StreamEffect.MoveGroup(group, after, stream.upTo(after)));
+                    ofGroup(new StreamEffect.MoveGroup(group, after, stream.upTo(after)));
             case StreamOperation.DestroyGroup(var group) ->
-                    ofGroup(group, _ -> new StreamEffect.DestroyGroup(group));
+                    ofGroup(new StreamEffect.DestroyGroup(group));
             case StreamOperation.CreateConsumer(var group, var consumer) ->
-                    ofGroup(group, _ -> new StreamEffect.CreateConsumer(group, consumer));
+                    ofGroup(new StreamEffect.CreateConsumer(group, consumer));
             case StreamOperation.DeleteConsumer(var group, var consumer) ->
-                    ofGroup(group, _ -> new StreamEffect.DeleteConsumer(group, consumer));
+                    ofGroup(new StreamEffect.DeleteConsumer(group, consumer));
             case StreamOperation.Deliver(_, _, var most, _) when most < 0 ->
                     Prepared.refused("most counts entries from 0, not " + most);
-            case StreamOperation.Deliver(var group, var consumer, var most, var keeps) -> {
-                var due =
-                        stream.group(group).map(found -> stream.due(found, most)).orElse(List.of());
-                yield due.isEmpty() && stream.hasGroup(group)
-                        ? Prepared.nothing()
-                        : ofGroup(group, _ -> deliver(group, consumer, due, keeps));
-            }
+            case StreamOperation.Deliver(var group, var consumer, var most, var keeps) ->
+                    stream.group(group)
+                            .map(found -> deliver(group, consumer, stream.due(found, most), keeps))
+                            .orElseGet(() -> noGroup(group));
             case StreamOperation.RestoreConsumer(var group, var consumer, var seen, var active) ->
                     ofGroup(
-                            group,
-                            _ ->
-                                    new StreamEffect.RestoreConsumer(
-                                            group,
-                                            consumer,
-                                            Math.max(0, seen),
-                                            Math.max(0, active)));
+                            new StreamEffect.RestoreConsumer(
+                                    group, consumer, Math.max(0, seen), Math.max(0, active)));
             case StreamOperation.Acknowledge(var group, var ids) ->
-                    ofGroup(group, _ -> new StreamEffect.Acknowledge(group, sorted(ids)));
+                    ofGroup(new StreamEffect.Acknowledge(group, sorted(ids)));
             case StreamOperation.Claim(_, _, _, var entries)
                     when entries.stream().anyMatch(entry -> entry.deliveries() < 0) ->
                     Prepared.refused("the deliveries of entries count from 0");
             case StreamOperation.Claim(var group, var consumer, var millis, var entries) ->
                     ofGroup(
-                            group,
-                            _ ->
-                                    new StreamEffect.Claim(
-                                            group, consumer, Math.max(0, millis), sorted(entries)));
+                            new StreamEffect.Claim(
+                                    group, consumer, Math.max(0, millis), sorted(entries)));
         };
     }
 
@@ -116,21 +101,24 @@ record StreamPreparation(EntryStream stream, ReplicaId self) {
                 : Prepared.as(new StreamEffect.CreateGroup(group, after, skipped));
     }
 
-    private Prepared<StreamEffect> ofGroup(Bytes name, Function<StreamGroup, StreamEffect> effect) {
-        return stream.group(name)
-                .map(effect)
-                .map(Prepared::as)
-                .orElseGet(() -> Prepared.refused("there is no group '%s'".formatted(name)));
+    private Prepared<StreamEffect> ofGroup(StreamEffect.OfGroup effect) {
+        return stream.hasGroup(effect.group()) ? Prepared.as(effect) : noGroup(effect.group());
     }
 
-    private static StreamEffect deliver(
+    private static Prepared<StreamEffect> noGroup(Bytes name) {
+        return Prepared.refused("there is no group '%s'".formatted(name));
+    }
+
+    private static Prepared<StreamEffect> deliver(
             Bytes group, Bytes consumer, List<StreamEntry> due, boolean keeps) {
-        return new StreamEffect.Deliver(
-                group,
-                consumer,
-                due.getLast().id(),
-                EntryStream.read(VectorClock.EMPTY, due),
-                keeps ? sorted(due.stream().map(StreamEntry::id).toList()) : List.of());
+        if (due.isEmpty()) {
+            return Prepared.nothing();
+        }
+        var read = EntryStream.read(VectorClock.EMPTY, due);
+        List<StreamId> pending =
+                keeps ? sorted(due.stream().map(StreamEntry::id).toList()) : List.of();
+        return Prepared.as(
+                new StreamEffect.Deliver(group, consumer, due.getLast().id(), read, pending));
     }
 
     private Prepared<StreamEffect> add(Optional<StreamId> id, List<Bytes> words) {

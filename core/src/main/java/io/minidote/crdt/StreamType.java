@@ -356,8 +356,7 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     }
 
     private static void writeIds(CausalWriter out, List<StreamId> ids) {
-        out.writeVarint(ids.size());
-        ids.forEach(id -> writeId(out, id));
+        out.writeAll(ids, id -> writeId(out, id));
     }
 
     private static List<StreamId> readIds(CausalReader in) {
@@ -450,7 +449,8 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
         return new EntryStream(lanes, groups.build());
     }
 
-    static <V extends Weighed> DotFun<V> readSome(CausalReader in, Function<CausalReader, V> read) {
+    private static <V extends Weighed> DotFun<V> readSome(
+            CausalReader in, Function<CausalReader, V> read) {
         var start = in.position();
         var some = DotFun.read(in, read);
         if (some.isEmpty()) {
@@ -490,18 +490,8 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
     private static StreamGroup readGroup(CausalReader in) {
         var places = DotFun.read(in, StreamType::readPlace);
         var consumers = PersistentMap.<Bytes, DotFun<StreamGroup.Seen>>empty().builder();
-        for (var consumer :
-                in.readAscending(
-                        "consumers",
-                        reader ->
-                                Map.entry(
-                                        reader.readBytes(),
-                                        readSome(
-                                                reader,
-                                                one -> new StreamGroup.Seen(one.readTime()))),
-                        Map.Entry::getKey)) {
-            consumers.put(consumer.getKey(), consumer.getValue());
-        }
+        in.readMap("consumers", CausalReader::readBytes, StreamType::readSeen)
+                .forEach(consumers::put);
         var pending =
                 in.readAscending(
                         "pending entries",
@@ -512,6 +502,10 @@ final class StreamType extends DeclaredType<EntryStream, StreamOperation, Stream
         var editor = PendingEntries.EMPTY.edit();
         pending.forEach(each -> editor.change(each.id(), _ -> each.deliveries()));
         return new StreamGroup(places, editor.build(), consumers.build());
+    }
+
+    static DotFun<StreamGroup.Seen> readSeen(CausalReader in) {
+        return readSome(in, one -> new StreamGroup.Seen(one.readTime()));
     }
 
     static StreamGroup.Delivery readDelivery(CausalReader in) {

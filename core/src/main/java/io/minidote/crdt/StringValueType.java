@@ -22,8 +22,6 @@ import java.util.Optional;
 /// The operations and the codec of a [StringValue].
 final class StringValueType extends DeclaredType<StringValue, Operation, Effect> {
 
-    private static final Optional<Operation> UNDOING = Optional.of(new Operation.Reset());
-
     private static final int LONGEST_EDITED = 1_024;
 
     private static final int ASSIGN = 1;
@@ -181,12 +179,6 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
         return malformed("an offset is an integer from 0, not '%s'", word);
     }
 
-    /// A constant, because every update of a field in a map needs it.
-    @Override
-    public Optional<Operation> reset() {
-        return UNDOING;
-    }
-
     @Override
     public boolean removes(Effect effect) {
         return effect instanceof Effect.Reset;
@@ -237,7 +229,11 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
                 out.writeBytes(bytes);
                 OriginTotals.writeSeen(out, seen, Codes.Sum.MIXED);
             }
-            case Effect.Increment(var n, var begins) -> writeIncrement(n, begins, out);
+            case Effect.Increment(var n, var begins) -> {
+                out.writeByte(INCREMENT);
+                out.writeBoolean(begins);
+                out.writeSigned(n);
+            }
             case Effect.IncrementDecimal(var n, var begins) -> {
                 out.writeByte(INCREMENT_DECIMAL);
                 out.writeBoolean(begins);
@@ -254,12 +250,6 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
                 OriginTotals.writeSeen(out, seen, Codes.Sum.MIXED);
             }
         }
-    }
-
-    static void writeIncrement(long n, boolean begins, CausalWriter out) {
-        out.writeByte(INCREMENT);
-        out.writeBoolean(begins);
-        out.writeSigned(n);
     }
 
     @Override

@@ -87,6 +87,17 @@ public sealed interface DotFun<V extends Weighed> extends Weighed {
         return this instanceof Entry<V> only ? List.of(only) : ((Several<V>) this).entries;
     }
 
+    default DotSet dots() {
+        if (this instanceof Entry<V> only) {
+            return only.dot();
+        }
+        var dots = DotSet.EMPTY;
+        for (var entry : entries()) {
+            dots = dots.with(entry.dot());
+        }
+        return dots;
+    }
+
     default boolean isEmpty() {
         return this == Several.NONE || this instanceof Several<V>(var entries) && entries.isEmpty();
     }

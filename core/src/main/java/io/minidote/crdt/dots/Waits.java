@@ -1,5 +1,6 @@
 package io.minidote.crdt.dots;
 
+import io.minidote.base.Bytes;
 import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
@@ -24,20 +25,10 @@ import java.util.function.ObjIntConsumer;
 public record Waits<K extends Comparable<K> & Weighed>(PersistentSortedSet<Waits.Wait<K>> waits)
         implements Weighed {
 
-    private static final Waits<?> NONE = new Waits<>(PersistentSortedSet.<Wait<NoKey>>empty());
+    private static final Waits<?> NONE = new Waits<>(PersistentSortedSet.<Wait<Bytes>>empty());
 
     /// A longer key counts as several elements of a [Quota].
     private static final int SHORT_KEY = 1_024;
-
-    /// The key type of the empty index, which has no keys.
-    private enum NoKey implements Weighed {
-        ;
-
-        @Override
-        public long weight() {
-            return 0;
-        }
-    }
 
     public record Wait<K extends Comparable<K> & Weighed>(Dot dot, K key)
             implements Comparable<Wait<K>>, Weighed {

@@ -112,7 +112,7 @@ public final class HidingReset<T, K extends Comparable<K> & Weighed, V extends W
             resetNamed(rule.key(each), each, passes);
         }
         for (var pass : passes) {
-            if (!pass.hasStep()) {
+            if (!pass.hasStep) {
                 pass.keepOthers();
             } else if (pass != top
                     || reached < map.bound().named()
@@ -153,7 +153,7 @@ public final class HidingReset<T, K extends Comparable<K> & Weighed, V extends W
     /// @param stored the value without the rule of its layer
     private void reset(LayerPass<K, V> pass, int rank, K key, V stored, @Nullable E named) {
         if (named != null
-                && pass.hasStep()
+                && pass.hasStep
                 && rule.isUsual(stored, named)
                 && !pass.layer.awaited().anyMatch(stamp::saw)
                 && (map.large.isEmpty() || !map.form.isLarge(stored))) {

@@ -19,7 +19,7 @@ final class LayerPass<K extends Comparable<K> & Weighed, V extends Weighed> {
     final TraceLayer<K, V> layer;
     private final EntryForm<K, V> form;
     private final UnaryOperator<V> step;
-    private final boolean hasStep;
+    final boolean hasStep;
 
     /// By ranks.
     private final BitSet visited = new BitSet();
@@ -39,10 +39,6 @@ final class LayerPass<K extends Comparable<K> & Weighed, V extends Weighed> {
         this.step = step == null ? value -> value : step;
         hasStep = step != null;
         form = layer.reader().form;
-    }
-
-    boolean hasStep() {
-        return hasStep;
     }
 
     /// The first rank from this one on that it has not visited.

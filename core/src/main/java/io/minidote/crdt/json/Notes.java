@@ -242,7 +242,7 @@ record Notes(List<ReplicaId> replicas, Bytes bytes) implements Weighed {
     void write(CausalWriter out) {
         out.writeBytes(bytes);
         if (!isEmpty()) {
-            writeReplicas(replicas, out);
+            out.writeReplicas(replicas);
         }
     }
 
@@ -259,12 +259,7 @@ record Notes(List<ReplicaId> replicas, Bytes bytes) implements Weighed {
                         () -> new CausalWriter(new ReplicaNumbers()),
                         inner -> encodeLeaves(leaves, count, new Counters(), inner),
                         out);
-        writeReplicas(replicas(used.numbers()), out);
-    }
-
-    private static void writeReplicas(List<ReplicaId> replicas, CausalWriter out) {
-        out.writeVarint(replicas.size());
-        replicas.forEach(out::writeReplica);
+        out.writeReplicas(replicas(used.numbers()));
     }
 
     /// Reads bytes that this replica has written.
