@@ -4,7 +4,6 @@ import io.minidote.base.Excerpt;
 import io.minidote.doors.redis.RedisDoor;
 import io.minidote.doors.redis.statistics.ClientInfo;
 import io.minidote.doors.redis.statistics.SlowLog;
-import io.minidote.doors.users.UserData;
 import io.minidote.http.Route.Right;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,7 +57,7 @@ record ClientRoutes(HttpBackend backend, Gate gate) {
 
     /// @param command the command to which the user must have the right
     private RedisDoor door(Call call, String command) {
-        gate.demand(call, UserData.of(backend.replica().view()), command, List.of());
+        gate.demand(call, command);
         return backend.redisDoor()
                 .orElseThrow(
                         () -> new Problem(ProblemType.NOT_FOUND, "this node has no Redis port"));

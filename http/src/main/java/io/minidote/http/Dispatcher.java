@@ -45,7 +45,19 @@ final class Dispatcher {
     }
 
     /// @param origin the other web page that may read the answer; empty if there is none
-    record Answered(HttpAnswer answer, Optional<String> origin) {}
+    record Answered(HttpAnswer answer, Optional<String> origin) {
+
+        /// Allows that page to read a reply, also with the user's password.
+        Reply visible(Reply reply) {
+            if (origin.isEmpty()) {
+                return reply;
+            }
+            return reply.with(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN.toString(), origin.get())
+                    .with(HttpHeaderNames.ACCESS_CONTROL_ALLOW_CREDENTIALS.toString(), "true")
+                    .with(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS.toString(), SEEN)
+                    .with(HttpHeaderNames.VARY.toString(), "Origin");
+        }
+    }
 
     /// Runs on a virtual thread.
     Answered answer(Call call, HttpAdmission admission) {
@@ -79,17 +91,14 @@ final class Dispatcher {
 
     private HttpAnswer answer(RouteTable.Found found, HttpAdmission admission) {
         found.route().demandKnown(found.call());
-        var needsUser = found.route().right() != Right.NONE;
         var isAboutData = isAboutData(found.route());
         if (isAboutData) {
             admission.await(found.route().right() == Right.WRITE);
         }
-        var isProvisional = needsUser && !isAboutData && gate.isProvisional(found.call());
-        var call =
-                needsUser
-                        ? found.call().as(gate.login(found.call(), admission, isAboutData))
-                        : found.call();
-        if (needsUser) {
+        var call = found.call();
+        if (found.route().right() != Right.NONE) {
+            var isProvisional = !isAboutData && gate.isProvisional(call);
+            call = call.as(gate.login(call, admission, isAboutData));
             if (isProvisional) {
                 gate.confirm(call, found.route());
             }
@@ -128,13 +137,5 @@ final class Dispatcher {
                 .with("Access-Control-Allow-Methods", METHODS)
                 .with("Access-Control-Allow-Headers", HEADERS)
                 .with("Access-Control-Max-Age", "600");
-    }
-
-    /// Allows a page of another origin to read the reply, also with the user's password.
-    static Reply visible(Reply reply, String origin) {
-        return reply.with(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN.toString(), origin)
-                .with(HttpHeaderNames.ACCESS_CONTROL_ALLOW_CREDENTIALS.toString(), "true")
-                .with(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS.toString(), SEEN)
-                .with(HttpHeaderNames.VARY.toString(), "Origin");
     }
 }

@@ -12,6 +12,7 @@ import io.minidote.replica.ReplicaAccess;
 import io.minidote.replica.Response;
 import io.minidote.shard.ShardMap;
 import io.minidote.state.Move;
+import io.minidote.state.View;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -169,11 +170,16 @@ record Gate(ReplicaAccess replica, Optional<Users> users) {
     }
 
     /// @throws Problem if the user lacks a right
-    void demand(Call call, UserData data, String command, List<KeyUse> keys) {
-        refusal(call, data, Access.of(command, keys))
-                .ifPresent(why -> {
-                    throw why;
-                });
+    void demand(Call call, View view, String command, List<KeyUse> keys) {
+        var refusal = refusal(call, UserData.of(view), Access.of(command, keys));
+        if (refusal.isPresent()) {
+            throw refusal.get();
+        }
+    }
+
+    /// The same for a command without keys, by the newest rights.
+    void demand(Call call, String command) {
+        demand(call, replica.view(), command, List.of());
     }
 
     /// The reason why the user lacks a right according to `data`, or why this shard does not serve

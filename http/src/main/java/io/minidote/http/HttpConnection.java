@@ -92,20 +92,21 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
     private HttpConnection(HttpDoor door, Channel channel) {
         this.door = door;
         this.channel = channel;
-        admission = new HttpAdmission(door.replica());
-        arrival = new Arrival(this, channel, door.options().limits(), door.input());
-        untaken = door.output().share(_ -> close());
+        admission = new HttpAdmission(door.replica);
+        arrival = new Arrival(this, channel, door.options.limits(), door.input);
+        untaken = door.output.share(_ -> close());
     }
 
     static void open(HttpDoor door, Channel channel) {
         var connection = new HttpConnection(door, channel);
-        var limits = door.options().limits();
+        var limits = door.options.limits();
         var idle = limits.idle().toMillis();
         var pipeline = channel.pipeline();
         pipeline.addLast(new IdleStateHandler(true, 0, idle, 0, TimeUnit.MILLISECONDS));
-        door.options()
+        door.options
                 .tls()
-                .ifPresent(tls -> pipeline.addLast(new TlsGate(tls, door.failures(), SPEAK_TLS)));
+                .ifPresent(tls ->
+                        pipeline.addLast(new TlsGate(tls, door.failedHandshakes, SPEAK_TLS)));
         pipeline.addLast(connection.arrival)
                 .addLast(
                         new HttpServerCodec(
@@ -144,7 +145,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         if (door.entered(this, channel)) {
             channel.read();
         } else {
-            door.statistics().refusedClients.increment();
+            door.statistics.refusedClients.increment();
             refuse(
                     new Problem(ProblemType.BUSY, "the maximum number of clients is connected")
                             .with("limit", "limit.http-clients"));
@@ -174,7 +175,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         answering = true;
         isLast |= isHandedBack || !HttpUtil.isKeepAlive(request);
         var call = call(request);
-        Thread.ofVirtual().name("http-request").start(() -> door.memory().run(() -> answer(call)));
+        Thread.ofVirtual().name("http-request").start(() -> door.memory.run(() -> answer(call)));
     }
 
     /// Part of a request has arrived: continues to read.
@@ -236,8 +237,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private Dispatcher.Answered dispatch(Call call) throws InterruptedException {
         try {
-            door.output().awaitRoom();
-            return door.dispatcher().answer(call, admission);
+            door.output.awaitRoom();
+            return door.dispatcher.answer(call, admission);
         } finally {
             admission.end();
             call.body().release();
@@ -246,21 +247,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     private void reply(Dispatcher.Answered answered) {
         switch (answered.answer()) {
-            case Reply reply ->
-                    send(
-                            answered.origin()
-                                    .map(origin -> Dispatcher.visible(reply, origin))
-                                    .orElse(reply));
+            case Reply reply -> send(answered.visible(reply));
             case HttpFeed feed -> {
                 // Without this header, nginx holds events back until its buffer is full.
                 var head =
                         new Reply(200, "text/event-stream", new byte[0])
                                 .with("X-Accel-Buffering", "no");
-                stream(
-                        feed,
-                        answered.origin()
-                                .map(origin -> Dispatcher.visible(head, origin))
-                                .orElse(head));
+                stream(feed, answered.visible(head));
             }
         }
     }
@@ -284,7 +277,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
 
     /// The reply, or a problem if the reply is too long.
     private Reply fitting(Reply reply) {
-        var limit = door.options().limits().output();
+        var limit = door.options.limits().output();
         return size(reply) <= limit
                 ? reply
                 : RequestMemory.refusal(
@@ -368,13 +361,13 @@ final class HttpConnection extends SimpleChannelInboundHandler<FullHttpRequest> 
         untaken.markResumable();
         untaken.waits(HEAD);
         var _ = write(response, HEAD);
-        door.statistics().feeds.incrementAndGet();
+        door.statistics.feeds.incrementAndGet();
         try {
             feed.run(this::sendChunks);
         } catch (InterruptedException left) {
             // The client has disconnected, which ends the feed.
         } finally {
-            door.statistics().feeds.decrementAndGet();
+            door.statistics.feeds.decrementAndGet();
             if (channel.isActive()) {
                 channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT)
                         .addListener(ChannelFutureListener.CLOSE);

@@ -32,16 +32,17 @@ public final class HttpDoor implements AutoCloseable {
     private static final int THREADS = 2;
     private static final int BACKLOG = 511;
 
-    private final HttpDoorOptions options;
-    private final HttpStatistics statistics = new HttpStatistics();
-    private final TlsGate.Failures failures = new TlsGate.Failures();
-    private final AtomicLong input = new AtomicLong();
-    private final OutputBudget output;
-    private final RequestMemory memory;
-    private final Dispatcher dispatcher;
+    final HttpDoorOptions options;
+    final HttpStatistics statistics = new HttpStatistics();
+    final TlsGate.Failures failedHandshakes = new TlsGate.Failures();
+    final AtomicLong input = new AtomicLong();
+    final OutputBudget output;
+    final RequestMemory memory;
+    final Dispatcher dispatcher;
+    final ReplicaAccess replica;
+
     private final EventLoopGroup loops;
     private final Channel listening;
-    private final ReplicaAccess replica;
     private final Runnable detach;
     private final Map<HttpConnection, Channel> connections = new ConcurrentHashMap<>();
 
@@ -133,27 +134,6 @@ public final class HttpDoor implements AutoCloseable {
         }
     }
 
-    ReplicaAccess replica() {
-        return replica;
-    }
-
-    HttpDoorOptions options() {
-        return options;
-    }
-
-    HttpStatistics statistics() {
-        return statistics;
-    }
-
-    /// The failed TLS handshakes.
-    TlsGate.Failures failures() {
-        return failures;
-    }
-
-    AtomicLong input() {
-        return input;
-    }
-
     private void disconnected(int clients) {
         statistics.closedForOutput.add(clients);
         LOG.warn(
@@ -161,18 +141,6 @@ public final class HttpDoor implements AutoCloseable {
                         + " was more than limit.http-output, {} bytes",
                 clients,
                 options.limits().output());
-    }
-
-    RequestMemory memory() {
-        return memory;
-    }
-
-    OutputBudget output() {
-        return output;
-    }
-
-    Dispatcher dispatcher() {
-        return dispatcher;
     }
 
     /// @return whether the number of clients is within the limit

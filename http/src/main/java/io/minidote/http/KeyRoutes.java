@@ -209,8 +209,7 @@ record KeyRoutes(ReplicaRequests replica) {
                 .ifPresent(due -> body.put("expires_at", Instant.ofEpochMilli(due).toString()));
         var objects = body.putArray("objects");
         for (var type : view.types(bucket, key)) {
-            var name = ObjectName.parse(bucket, Bytes.of(type.name()), key);
-            objects.add(object(view, name, most));
+            objects.add(object(view, new Key<>(bucket, key, type), most));
         }
         return Reply.json(body).at(view);
     }

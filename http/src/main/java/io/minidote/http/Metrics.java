@@ -1,6 +1,5 @@
 package io.minidote.http;
 
-import io.minidote.doors.users.UserData;
 import io.minidote.http.Route.Right;
 import io.minidote.node.metrics.NodeMetrics;
 import io.minidote.node.metrics.ResourceMetrics;
@@ -12,7 +11,6 @@ import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.List;
 import java.util.Map;
 
 /// All metrics, in the formats of Prometheus.
@@ -21,11 +19,9 @@ final class Metrics {
     private final Lazy<PrometheusRegistry> registry;
     private final Lazy<ExpositionFormats> formats = new Lazy<>(ExpositionFormats::init);
 
-    private final HttpBackend backend;
     private final Gate gate;
 
     Metrics(HttpBackend backend, Gate gate, HttpStatistics http, String version) {
-        this.backend = backend;
         this.gate = gate;
         registry = new Lazy<>(() -> registry(backend, http, version));
     }
@@ -71,7 +67,7 @@ final class Metrics {
     }
 
     private Reply print(Call call) {
-        gate.demand(call, UserData.of(backend.replica().view()), Gate.INFO, List.of());
+        gate.demand(call, Gate.INFO);
         var writer = formats.get().findWriter(call.headers().get("Accept"));
         var text = new ByteArrayOutputStream();
         try {

@@ -1,7 +1,6 @@
 package io.minidote.http;
 
 import io.minidote.base.Excerpt;
-import io.minidote.doors.users.UserData;
 import io.minidote.http.Route.Right;
 import io.minidote.node.Administration;
 import io.minidote.node.Node;
@@ -69,7 +68,7 @@ record NodeRoutes(HttpBackend backend, Gate gate, Pulse pulse, List<String> node
 
     /// Includes the features that the console may offer.
     private Reply pulse(Call call) {
-        demand(call, Gate.INFO);
+        gate.demand(call, Gate.INFO);
         var body = pulse.json();
         nodes.forEach(body.putArray("consoles")::add);
         body.put(
@@ -113,12 +112,8 @@ record NodeRoutes(HttpBackend backend, Gate gate, Pulse pulse, List<String> node
                 .orElseGet(() -> Reply.text(200, "ready\n"));
     }
 
-    private void demand(Call call, String command) {
-        gate.demand(call, UserData.of(backend.replica().view()), command, List.of());
-    }
-
     private Reply administer(Call call) {
-        demand(call, Gate.ADMINISTER);
+        gate.demand(call, Gate.ADMINISTER);
         var words = call.json().path("words");
         if (!words.isArray() || !words.valueStream().allMatch(word -> word.isString())) {
             throw Problem.malformed(
@@ -132,7 +127,7 @@ record NodeRoutes(HttpBackend backend, Gate gate, Pulse pulse, List<String> node
 
     /// @param command the command to which the user must have the right
     private Reply tell(Call call, String command, List<String> words) {
-        demand(call, command);
+        gate.demand(call, command);
         return new Reply(200, Reply.JSON, tell(words).getBytes(StandardCharsets.UTF_8));
     }
 

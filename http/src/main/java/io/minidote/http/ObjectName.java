@@ -23,8 +23,10 @@ final class ObjectName {
 
     private ObjectName() {}
 
-    static Key<?, ?, ?> parse(Bytes bucket, Bytes type, Bytes key) {
-        return new Key<>(bucket, key, type(type.text()));
+    /// The object in the path of a request.
+    static Key<?, ?, ?> of(Call call) {
+        return new Key<>(
+                call.variable(BUCKET), call.variable(KEY), type(call.variable(TYPE).text()));
     }
 
     /// @param what the name of the object in an error

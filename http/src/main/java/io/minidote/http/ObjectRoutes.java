@@ -66,15 +66,8 @@ record ObjectRoutes(ReplicaRequests replica) {
                         this::updateAll));
     }
 
-    private static Key<?, ?, ?> named(Call call) {
-        return ObjectName.parse(
-                call.variable(ObjectName.BUCKET),
-                call.variable(ObjectName.TYPE),
-                call.variable(ObjectName.KEY));
-    }
-
     private Reply read(Call call) {
-        var key = named(call);
+        var key = ObjectName.of(call);
         var view =
                 replica.viewOf(List.of(key), call, call.parameter(ReplicaRequests.AT).orElse(""));
         var most = call.number(ELEMENTS, ValueJson.ALL, 0, ValueJson.ALL);
@@ -115,11 +108,11 @@ record ObjectRoutes(ReplicaRequests replica) {
     }
 
     private Reply update(Call call) {
-        return apply(call, Operations.parse(named(call), call.json()));
+        return apply(call, Operations.parse(ObjectName.of(call), call.json()));
     }
 
     private Reply reset(Call call) {
-        return apply(call, List.of(reset(named(call))));
+        return apply(call, List.of(reset(ObjectName.of(call))));
     }
 
     private Reply apply(Call call, List<Change<?, ?, ?>> changes) {

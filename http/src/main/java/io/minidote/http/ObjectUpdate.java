@@ -227,7 +227,7 @@ final class ObjectUpdate {
     }
 
     private void demand() {
-        replica.gate().demand(call, UserData.of(replica.access().view()), Gate.UPDATE, uses());
+        replica.gate().demand(call, replica.access().view(), Gate.UPDATE, uses());
     }
 
     private byte[] body(Object result, Optional<List<Crdt<?, ?, ?>>> states) {

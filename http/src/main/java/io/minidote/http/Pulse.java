@@ -1,6 +1,5 @@
 package io.minidote.http;
 
-import io.minidote.doors.redis.statistics.DoorStatistics;
 import io.minidote.node.NodeStatistics;
 import io.minidote.node.NodeStatistics.Latencies;
 import java.time.Duration;
@@ -64,7 +63,7 @@ final class Pulse {
         var commands =
                 backend.redis().stream()
                         .flatMap(redis -> redis.commands().values().stream())
-                        .mapToLong(Pulse::calls)
+                        .mapToLong(calls -> sum(calls.counts()))
                         .sum();
         var bytes =
                 node.link().stream()
@@ -77,10 +76,6 @@ final class Pulse {
                 sum(node.updates().counts()),
                 bytes,
                 node.updates());
-    }
-
-    private static long calls(DoorStatistics.Calls calls) {
-        return sum(calls.counts());
     }
 
     private static long sum(List<Long> counts) {

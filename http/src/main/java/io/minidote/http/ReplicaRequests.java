@@ -3,7 +3,6 @@ package io.minidote.http;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.doors.users.Access.KeyUse;
-import io.minidote.doors.users.UserData;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
@@ -70,7 +69,7 @@ final class ReplicaRequests {
     /// @param keys the keys that the user must have the right to read
     View view(Call call, String command, List<KeyUse> keys) {
         var view = newest(call);
-        gate.demand(call, UserData.of(view), command, keys);
+        gate.demand(call, view, command, keys);
         return view;
     }
 

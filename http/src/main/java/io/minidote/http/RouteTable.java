@@ -4,9 +4,10 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Excerpt;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Finds the route of a request.
 final class RouteTable {
@@ -53,11 +54,7 @@ final class RouteTable {
     /// The segments of a path as bytes. A key need not be text, and may contain slashes, which are
     /// written `%2F`.
     private static List<Bytes> segments(String path) {
-        var segments = new ArrayList<Bytes>();
-        for (var segment : path.split("/", -1)) {
-            segments.add(decode(segment));
-        }
-        return segments;
+        return Stream.of(path.split("/", -1)).map(RouteTable::decode).toList();
     }
 
     private static Bytes decode(String segment) {
@@ -71,15 +68,14 @@ final class RouteTable {
                 percent = segment.indexOf('%', from)) {
             bytes.writeBytes(segment.substring(from, percent).getBytes(StandardCharsets.UTF_8));
             from = percent + 3;
-            var high =
-                    from <= segment.length() ? Character.digit(segment.charAt(from - 2), 16) : -1;
-            var low = from <= segment.length() ? Character.digit(segment.charAt(from - 1), 16) : -1;
-            if (high < 0 || low < 0) {
+            if (from > segment.length()
+                    || !HexFormat.isHexDigit(segment.charAt(from - 2))
+                    || !HexFormat.isHexDigit(segment.charAt(from - 1))) {
                 throw Problem.malformed(
                         "%s has a %% that is not followed by two hexadecimal digits",
                         Excerpt.of(segment));
             }
-            bytes.write(16 * high + low);
+            bytes.write(HexFormat.fromHexDigits(segment, from - 2, from));
         }
         bytes.writeBytes(segment.substring(from).getBytes(StandardCharsets.UTF_8));
         return Bytes.owning(bytes.toByteArray());

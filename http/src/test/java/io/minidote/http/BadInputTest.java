@@ -210,7 +210,7 @@ class BadInputTest {
         var feed =
                 new ChangeFeed(
                         node.node(),
-                        web.door(0).output(),
+                        web.door(0).output,
                         new PrintedChange(),
                         Optional::empty,
                         true,
@@ -237,7 +237,7 @@ class BadInputTest {
                                 "GET /v1/changes/0?key=fed&values=true HTTP/1.1\r\nHost: localhost\r\n\r\n"
                                         .getBytes(StandardCharsets.UTF_8));
             }
-            var feeds = web.door(0).statistics().feeds;
+            var feeds = web.door(0).statistics.feeds;
             await().atMost(Duration.ofMinutes(1)).until(() -> feeds.get() == 300);
             var large = "{\"assign\": \"" + "x".repeat(900_000) + "\"}";
             for (var i = 0; i < 8; i++) {

@@ -90,7 +90,7 @@ class HttpPageTest {
         try (var server = new NodeWithRedis();
                 var door = HttpDoor.open(HttpDoorOptions.at(0), server)) {
             var routes = new StringBuilder("| request | |\n|---|---|\n");
-            for (var route : door.dispatcher().routes()) {
+            for (var route : door.dispatcher.routes()) {
                 if (route.path().startsWith("/v1/")) {
                     routes.append(row(route));
                 }

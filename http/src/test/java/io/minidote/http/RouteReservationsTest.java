@@ -183,7 +183,7 @@ class RouteReservationsTest {
     @Test
     void eachRouteHasASample() {
         var sampled = SAMPLES.stream().map(Sample::toString).collect(Collectors.toSet());
-        assertThat(door.dispatcher().routes())
+        assertThat(door.dispatcher.routes())
                 .filteredOn(route -> route.path().startsWith("/v1/"))
                 .map(route -> route.method() + " " + route.path().substring("/v1/".length()))
                 .filteredOn(route -> !sampled.contains(route) && !SMALL.contains(route))

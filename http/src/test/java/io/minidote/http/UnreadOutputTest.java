@@ -82,17 +82,17 @@ class UnreadOutputTest {
     private void awaitFeeds(int count) {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(5))
-                .until(() -> web.door(0).statistics().feeds.get() == count);
+                .until(() -> web.door(0).statistics.feeds.get() == count);
     }
 
     private long closed() {
-        return web.door(0).statistics().closedForOutput.sum();
+        return web.door(0).statistics.closedForOutput.sum();
     }
 
     /// @param longest output at once; each processor may be making one when the limit is reached
     private void awaitClosed(int longest) {
         await().atMost(Duration.ofSeconds(40)).until(() -> closed() > 0);
-        assertThat(web.door(0).output().bytes())
+        assertThat(web.door(0).output.bytes())
                 .isLessThan(LIMIT + (long) Runtime.getRuntime().availableProcessors() * longest);
         assertThat(web.get(0, "/readyz").status()).isEqualTo(200);
     }
