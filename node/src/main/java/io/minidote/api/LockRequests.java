@@ -54,33 +54,22 @@ final class LockRequests {
     /// Takes the lock if it is free. A repetition after an unknown result finds its own token.
     Optional<FencedLock> tryTake(Duration lease) {
         var millis = millis(lease);
-        var result =
-                run(
-                        strong(writing -> {
-                            if (!isHeld(writing)
-                                    && !writing.types(holder.bucket(), holder.key()).isEmpty()) {
-                                return new Outcome.Done(false);
-                            }
-                            var outcome =
-                                    Change.all(
-                                                    List.of(
-                                                            new Change<>(
-                                                                    holder,
-                                                                    new StringValue.Operation
-                                                                            .Assign(token)),
-                                                            end(writing, millis),
-                                                            new Change<>(
-                                                                    fence,
-                                                                    new StringValue.Operation
-                                                                            .Increment(1))))
-                                            .on(writing);
-                            return outcome instanceof Outcome.Done
-                                    ? new Outcome.Done(writing.read(fence).value())
-                                    : outcome;
-                        }));
+        var result = run(strong(writing -> takeIfFree(writing, millis)));
         return result instanceof Bytes number
                 ? Optional.of(new FencedLock(this, Long.parseLong(number.text())))
                 : Optional.empty();
+    }
+
+    private Outcome takeIfFree(Writing writing, long millis) {
+        if (!isHeld(writing) && !writing.types(holder.bucket(), holder.key()).isEmpty()) {
+            return new Outcome.Done(false);
+        }
+        var assignment = new Change<>(holder, new StringValue.Operation.Assign(token));
+        var count = new Change<>(fence, new StringValue.Operation.Increment(1));
+        var outcome = Change.all(List.of(assignment, end(writing, millis), count)).on(writing);
+        return outcome instanceof Outcome.Done
+                ? new Outcome.Done(writing.read(fence).value())
+                : outcome;
     }
 
     /// Waits for the holder, and for a majority.
@@ -124,28 +113,24 @@ final class LockRequests {
 
     boolean renew(Duration lease) {
         var millis = millis(lease);
-        return run(strong(writing -> ifHeld(writing, List.of(end(writing, millis))))).equals(true);
+        return run(strong(writing -> ifHeld(writing, end(writing, millis)))).equals(true);
     }
 
     /// Also works after the pattern was removed.
     boolean release() {
-        return run(
-                        writing -> {
-                            writing.conditions().requireStrong();
-                            return ifHeld(
-                                    writing,
-                                    List.of(
-                                            new Change<>(
-                                                    holder, new StringValue.Operation.Reset())));
-                        })
-                .equals(true);
+        Intent reset =
+                writing -> {
+                    writing.conditions().requireStrong();
+                    return ifHeld(writing, new Change<>(holder, new StringValue.Operation.Reset()));
+                };
+        return run(reset).equals(true);
     }
 
-    private Outcome ifHeld(Writing writing, List<Change<?, ?, ?>> changes) {
+    private Outcome ifHeld(Writing writing, Change<?, ?, ?> change) {
         if (!isHeld(writing)) {
             return new Outcome.Done(false);
         }
-        var outcome = Change.all(changes).on(writing);
+        var outcome = Change.all(List.of(change)).on(writing);
         return outcome instanceof Outcome.Done ? new Outcome.Done(true) : outcome;
     }
 

@@ -7,7 +7,6 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
 import io.minidote.execution.InteractiveTransaction;
-import io.minidote.limit.Allowance;
 import io.minidote.limit.Limit;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.node.Administration;
@@ -189,8 +188,7 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @return a clock that covers `clock` and these changes
     public VectorClock updateObjects(List<Change<?, ?, ?>> changes, VectorClock clock) {
-        return updated(askToUpdate(intent(NullCheck.copy(changes, "changes")), clock).join())
-                .join(clock);
+        return run(intent(NullCheck.copy(changes, "changes")), clock).clock().join(clock);
     }
 
     /// The same, once: a replica that has the changes of this request does not repeat them. A
@@ -200,7 +198,7 @@ public final class Minidote extends Database implements AutoCloseable {
     /// @throws NotDone.Refused if the id was used for other changes
     public VectorClock updateObjects(
             List<Change<?, ?, ?>> changes, VectorClock clock, RequestId request) {
-        return updated(askToUpdate(once(changes, request), clock).join()).join(clock);
+        return run(once(changes, request), clock).clock().join(clock);
     }
 
     /// Makes all changes from left to right, or none of them, without waiting for it.
@@ -217,7 +215,7 @@ public final class Minidote extends Database implements AutoCloseable {
 
     private CompletableFuture<VectorClock> updateAsync(Intent intent, VectorClock clock) {
         return askToUpdate(intent, clock)
-                .thenApplyAsync(response -> updated(response).join(clock), ELSEWHERE);
+                .thenApplyAsync(response -> updated(response).clock().join(clock), ELSEWHERE);
     }
 
     private Intent intent(List<Change<?, ?, ?>> changes) {
@@ -250,9 +248,9 @@ public final class Minidote extends Database implements AutoCloseable {
         });
     }
 
-    private static VectorClock updated(Response response) {
-        if (response instanceof Response.Updated(var clock, _)) {
-            return clock;
+    private static Response.Updated updated(Response response) {
+        if (response instanceof Response.Updated updated) {
+            return updated;
         }
         throw NotDone.because(response);
     }
@@ -264,17 +262,13 @@ public final class Minidote extends Database implements AutoCloseable {
     /// @throws NotDone.Refused if the pattern is invalid or looks like a glob, or a member does not
     ///   confirm it in time
     public void makeStrong(String bucket, String pattern) {
-        NullCheck.of(bucket, "bucket");
-        NullCheck.of(pattern, "pattern");
-        changePattern("add", pattern, "--database", bucket);
+        changePattern("add", bucket, pattern);
     }
 
     /// The same for keys that contain characters such as `?` or `[`. Only a `*` at the end is
     /// special.
     public void makeStrongLiterally(String bucket, String pattern) {
-        NullCheck.of(bucket, "bucket");
-        NullCheck.of(pattern, "pattern");
-        changePattern("add", pattern, "--database", bucket, "--literal");
+        changePattern("add", bucket, pattern, "--literal");
     }
 
     /// Removes a pattern in the whole cluster, as `minidote strong remove` does. Its keys keep
@@ -282,9 +276,7 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @throws NotDone.Refused if there is no such pattern, or no majority confirms the removal
     public void removeStrong(String bucket, String pattern) {
-        NullCheck.of(bucket, "bucket");
-        NullCheck.of(pattern, "pattern");
-        changePattern("remove", pattern, "--database", bucket);
+        changePattern("remove", bucket, pattern);
     }
 
     /// The patterns that this replica knows, by bucket and pattern.
@@ -298,12 +290,13 @@ public final class Minidote extends Database implements AutoCloseable {
                 .toList();
     }
 
-    private void changePattern(String... words) {
+    private void changePattern(String action, String bucket, String pattern, String... options) {
+        NullCheck.of(bucket, "bucket");
+        NullCheck.of(pattern, "pattern");
+        var words = new ArrayList<>(List.of("strong", action, pattern, "--database", bucket));
+        words.addAll(List.of(options));
         var answer = new CompletableFuture<Administration.Answer>();
-        node.administration()
-                .run(
-                        Stream.concat(Stream.of("strong"), Stream.of(words)).toList(),
-                        answer::complete);
+        node.administration().run(words, answer::complete);
         if (answer.join() instanceof Administration.Answer.Refused refused) {
             demandRunning();
             throw new NotDone.Refused(
@@ -370,12 +363,8 @@ public final class Minidote extends Database implements AutoCloseable {
         slots.demand(keys, key -> key);
         var values = new ArrayList<Object>();
         keys.forEach(this::used);
-        keys.forEach(key -> values.add(value(key, view)));
+        keys.forEach(key -> values.add(view.read(key).value()));
         return new Values(values, view.membership().abridged(view.clock()).join(clock));
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> Object value(Key<S, O, E> key, View view) {
-        return view.read(key).value();
     }
 
     // --- earlier moments
@@ -474,11 +463,7 @@ public final class Minidote extends Database implements AutoCloseable {
     }
 
     Response.Updated run(Intent intent, VectorClock clock) {
-        var response = askToUpdate(intent, clock).join();
-        if (response instanceof Response.Updated updated) {
-            return updated;
-        }
-        throw NotDone.because(response);
+        return updated(askToUpdate(intent, clock).join());
     }
 
     /// A limit of `most` in each window, for all replicas together. It is independent of the
@@ -489,15 +474,6 @@ public final class Minidote extends Database implements AutoCloseable {
         var name = new Location(NullCheck.bytes(bucket, "bucket"), NullCheck.bytes(key, "key"));
         var millis = TimeUnit.MILLISECONDS.convert(NullCheck.of(window, "window"));
         return new RateLimit(this, new Limit(name, most, millis));
-    }
-
-    Allowance take(Limit limit, long cost) {
-        slots.demand(limit.name().map());
-        var response = askToUpdate(limit.take(cost), VectorClock.EMPTY).join();
-        if (response instanceof Response.Updated(_, Allowance allowance)) {
-            return allowance;
-        }
-        throw NotDone.because(response);
     }
 
     /// Begins a session that has seen nothing yet.
@@ -531,7 +507,7 @@ public final class Minidote extends Database implements AutoCloseable {
         throw NotDone.because(response);
     }
 
-    VectorClock commit(long transaction, List<Key<?, ?, ?>> unchanged, Intent intent) {
+    Response.Updated commit(long transaction, List<Key<?, ?, ?>> unchanged, Intent intent) {
         return updated(ask(answer -> node.commit(transaction, unchanged, intent, answer)).join());
     }
 

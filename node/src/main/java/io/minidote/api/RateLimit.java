@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.clock.VectorClock;
 import io.minidote.limit.Allowance;
 import io.minidote.limit.Limit;
 
@@ -24,6 +25,7 @@ public final class RateLimit {
     ///
     /// @throws IllegalArgumentException if the cost is negative, or above the limit
     public Allowance take(long cost) {
-        return database.take(limit, cost);
+        database.slots.demand(limit.name().map());
+        return (Allowance) database.run(limit.take(cost), VectorClock.EMPTY).result();
     }
 }

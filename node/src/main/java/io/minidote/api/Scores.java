@@ -83,10 +83,7 @@ public final class Scores {
 
     /// Nothing where the member is not in the set.
     public OptionalDouble score(String member) {
-        return place.read()
-                .find(NullCheck.bytes(member, "member"))
-                .map(scored -> OptionalDouble.of(scored.score()))
-                .orElseGet(OptionalDouble::empty);
+        return place.read().score(NullCheck.bytes(member, "member"));
     }
 
     /// How many members stand before it; nothing where it is not in the set.

@@ -75,10 +75,6 @@ public final class Transaction extends Database implements AutoCloseable {
         return this;
     }
 
-    private List<Key<?, ?, ?>> unchanged() {
-        return sketch.unchanged(ifUnchanged);
-    }
-
     void onCommit(Consumer<VectorClock> action) {
         onCommit = action;
     }
@@ -173,7 +169,7 @@ public final class Transaction extends Database implements AutoCloseable {
     public VectorClock commit() {
         requireOpen();
         state = State.COMMITTED;
-        return committed(database.commit(number, unchanged(), intent()));
+        return submit(intent());
     }
 
     /// The same, once: if a transaction with this request id has happened, this one does not. A
@@ -185,8 +181,7 @@ public final class Transaction extends Database implements AutoCloseable {
         NullCheck.of(request, "request");
         requireOpen();
         state = State.COMMITTED;
-        return committed(
-                database.commit(number, unchanged(), Minidote.once(intent(), request, firstStep)));
+        return submit(Minidote.once(intent(), request, firstStep));
     }
 
     private Intent intent() {
@@ -198,7 +193,8 @@ public final class Transaction extends Database implements AutoCloseable {
         return mayWrite ? intent : intent.reading();
     }
 
-    private VectorClock committed(VectorClock clock) {
+    private VectorClock submit(Intent intent) {
+        var clock = database.commit(number, sketch.unchanged(ifUnchanged), intent).clock();
         onCommit.accept(clock);
         return clock;
     }
