@@ -14,7 +14,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -72,14 +71,9 @@ public final class BackupCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         var line = spec.commandLine();
         var saved = save(target, oneShard, Optional.ofNullable(moment), users, file, line.getErr());
-        (OutputFile.isStandard(file) ? line.getErr() : line.getOut())
-                .println(
-                        String.format(
-                                Locale.ROOT,
-                                "saved %,d keys in %s (%,d bytes)",
-                                saved.keys(),
-                                file,
-                                saved.bytes()));
+        var report = OutputFile.isStandard(file) ? line.getErr() : line.getOut();
+        new Progress(report, line.getErr())
+                .say("saved %,d keys in %s (%,d bytes)", saved.keys(), file, saved.bytes());
         return ExitCode.OK.number();
     }
 

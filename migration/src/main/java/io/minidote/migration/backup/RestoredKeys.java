@@ -66,20 +66,9 @@ final class RestoredKeys implements AutoCloseable {
 
     /// An element of the largest size needs two arguments, because its portion has a header.
     private List<String> request(BackupFile.Entry entry) {
-        var words =
-                new ArrayList<>(
-                        List.of(
-                                "MINIDOTE.IMPORT",
-                                entry.bucket(),
-                                entry.key(),
-                                Long.toString(entry.expires())));
-        var data = entry.data();
-        for (var from = 0L; from < data.length(); from += limits.word()) {
-            words.add(
-                    data.substring(
-                            (int) from, (int) Math.min(data.length(), from + limits.word())));
-        }
-        return words;
+        var expires = Long.toString(entry.expires());
+        return limits.withData(
+                List.of("MINIDOTE.IMPORT", entry.bucket(), entry.key(), expires), entry.data());
     }
 
     /// All transactions begin before the first one commits, so a register keeps all their values.

@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -122,25 +121,16 @@ public final class ExportCommand implements Callable<Integer> {
     private void write(Path file, PrintWriter report) throws IOException {
         try (var output = new OutputFile(file);
                 var shards = Shards.reach(target, oneShard, Duration.ofMinutes(1))) {
-            var joined =
-                    new JoinedRdb(
-                            output,
-                            server,
-                            report,
-                            new Progress(report, spec.commandLine().getErr()));
+            var progress = new Progress(report, spec.commandLine().getErr());
+            var joined = new JoinedRdb(output, server, report, progress);
             for (var shard : shards.all()) {
                 joined.append(shard.connection());
             }
             joined.end();
             output.complete();
-            report.println(
-                    String.format(
-                            Locale.ROOT,
-                            "exported %,d keys to %s (%,d bytes); left out: %,d",
-                            joined.keys,
-                            file,
-                            output.size(),
-                            joined.omitted));
+            progress.say(
+                    "exported %,d keys to %s (%,d bytes); left out: %,d",
+                    joined.keys, file, output.size(), joined.omitted);
         } finally {
             report.flush();
         }

@@ -107,7 +107,7 @@ final class FileImport {
 
     private String check() throws IOException {
         var deletes =
-                destination instanceof Loader loader && loader.existing() == Load.Existing.FLUSH;
+                destination instanceof Loader loader && loader.load.existing == Load.Existing.FLUSH;
         var needed = destination.router.estimates();
         var identity =
                 read(item -> {
@@ -133,18 +133,16 @@ final class FileImport {
         count = 0;
         dialect = stated;
         var checksum = new CRC32C();
+        var size = files.stream().mapToLong(SourceFile::size).sum();
+        var done = 0L;
         for (var file : files) {
             var bytes =
                     new CheckedInputStream(
                             Channels.newInputStream(file.channel().position(0)), checksum);
             var in = new RdbInput(bytes, file.size(), destination.progress::omit);
-            var before =
-                    files.stream()
-                            .takeWhile(each -> !each.equals(file))
-                            .mapToLong(SourceFile::size)
-                            .sum();
-            destination.progress.follow(
-                    () -> before + in.position(), files.stream().mapToLong(SourceFile::size).sum());
+            var before = done;
+            done += file.size();
+            destination.progress.follow(() -> before + in.position(), size);
             try {
                 read(
                         in,

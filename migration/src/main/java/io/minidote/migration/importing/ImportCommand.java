@@ -265,10 +265,7 @@ public final class ImportCommand implements Callable<Integer> {
                     TargetNode.awaitServing(shard.connection(), progress);
                 }
             }
-            var nodes =
-                    shards.all().stream()
-                            .map(shard -> new TargetNode(shard.connection(), shard.owner()))
-                            .toList();
+            var nodes = TargetNode.of(shards);
             var existing =
                     flush
                             ? Load.Existing.FLUSH

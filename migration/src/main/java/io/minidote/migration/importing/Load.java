@@ -1,10 +1,8 @@
 package io.minidote.migration.importing;
 
 import io.minidote.client.Reply;
-import io.minidote.client.RespConnection;
 import io.minidote.migration.importing.Position.Phase;
 import io.minidote.migration.load.Progress;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -90,25 +88,16 @@ final class Load implements Import {
         var _ = exclusively(() -> this);
     }
 
-    @FunctionalInterface
-    interface Question<T> {
-        T ask(RespConnection node) throws IOException;
-    }
-
     /// Uses the connection of a shard between two transactions.
-    <T> T ask(int shard, Question<T> question) {
+    <T> T ask(int shard, TargetNode.Question<T> question) {
         return exclusively(() -> {
             var pipeline = pipelines.get(shard);
             pipeline.drain();
-            try {
-                var answer = question.ask(pipeline.node.connection());
-                if (answer instanceof Reply reply) {
-                    pipeline.node.requireRunning(reply);
-                }
-                return answer;
-            } catch (IOException lost) {
-                throw pipeline.node.lost(lost);
+            var answer = pipeline.node.ask(question);
+            if (answer instanceof Reply reply) {
+                pipeline.node.requireRunning(reply);
             }
+            return answer;
         });
     }
 

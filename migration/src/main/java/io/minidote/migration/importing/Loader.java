@@ -44,10 +44,6 @@ final class Loader extends Destination {
         slots = load.sources.isCluster() ? load.sources.slots().get(source) : null;
     }
 
-    Existing existing() {
-        return load.existing;
-    }
-
     private void exclusively(Runnable work) {
         var _ =
                 load.exclusively(() -> {
@@ -94,7 +90,7 @@ final class Loader extends Destination {
 
     @Override
     Position begin(Position start, boolean hasCommands) {
-        if (hasCommands && existing() == Existing.REPLACE) {
+        if (hasCommands && load.existing == Existing.REPLACE) {
             throw new ImportFailed(
                     "--replace can't import commands, because other keys would change their results; import an RDB file");
         }
@@ -112,7 +108,7 @@ final class Loader extends Destination {
     private Position prepare(Position start, boolean hasCommands) {
         if (!load.findUnfinished()) {
             // Commands would also see keys that have expired.
-            load.beginAnew(existing() == Existing.FLUSH || hasCommands);
+            load.beginAnew(load.existing == Existing.FLUSH || hasCommands);
         }
         var stored = load.positions(source).getFirst();
         if (stored.phase() == Phase.NONE) {

@@ -198,13 +198,11 @@ final class Pipeline {
     }
 
     private Reply repeat(Sent sent) {
-        try {
-            node.connection().send(sent.words(), sent.data(), capacity.word());
-            node.connection().flush();
-            return node.connection().receive();
-        } catch (IOException lost) {
-            throw node.lost(lost);
-        }
+        return node.ask(connection -> {
+            connection.send(sent.words(), sent.data(), capacity.word());
+            connection.flush();
+            return connection.receive();
+        });
     }
 
     private void check(Sent sent, Reply reply) {

@@ -328,7 +328,8 @@ final class PsyncImport {
                 () -> in.position() - start, Bytes.of(size.replace("$", "")).integer().orElse(0));
         var file = new RdbFile(in, destination.capacity.sizes());
         var phase =
-                destination instanceof Loader loader && loader.existing() == Load.Existing.REPLACE
+                destination instanceof Loader loader
+                                && loader.load.existing == Load.Existing.REPLACE
                         ? Phase.SHARED_SNAPSHOT
                         : Phase.SNAPSHOT;
         destination.begin(new Position(phase, history, 0, 0), follows);

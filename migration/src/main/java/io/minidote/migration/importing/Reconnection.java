@@ -64,10 +64,7 @@ record Reconnection(Target target, Path spool, boolean mirrors, Progress progres
     private Load resume(Load lost) throws InterruptedException {
         var shards = Shards.reach(target, false, RespConnection.FOR_EVER);
         try {
-            var nodes =
-                    shards.all().stream()
-                            .map(shard -> new TargetNode(shard.connection(), shard.owner()))
-                            .toList();
+            var nodes = TargetNode.of(shards);
             if (nodes.size() != lost.pipelines.size()) {
                 throw new ImportFailed("the address of the node leads to another database");
             }

@@ -3,6 +3,7 @@ package io.minidote.migration.importing;
 import io.minidote.client.InfoFields;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
+import io.minidote.client.Shards;
 import io.minidote.client.SlotOwner;
 import io.minidote.doors.redis.ingest.Ingest;
 import io.minidote.migration.load.Capacity;
@@ -37,6 +38,12 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
                     ? parts.subList(1, parts.size() - 1).stream().map(Position::parse).toList()
                     : List.of();
         }
+    }
+
+    static List<TargetNode> of(Shards shards) {
+        return shards.all().stream()
+                .map(shard -> new TargetNode(shard.connection(), shard.owner()))
+                .toList();
     }
 
     /// Waits for up to a minute while a node answers `LOADING`, as it does just after its start.
@@ -85,13 +92,8 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
 
     /// False for a node of an earlier release, which can't compare keys either.
     boolean hasNotes() {
-        try {
-            return !connection
-                    .call(INGEST, "NOTE", Ingest.Note.FORMER.name())
-                    .failsWith("ERR unknown subcommand");
-        } catch (IOException lost) {
-            throw lost(lost);
-        }
+        return !ask(node -> node.call(INGEST, "NOTE", Ingest.Note.FORMER.name()))
+                .failsWith("ERR unknown subcommand");
     }
 
     String note(Ingest.Note note) {
@@ -105,7 +107,7 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
     /// The id of its replica.
     String replica() {
         return info("replication").members().stream()
-                .filter(member -> member.text("self").equals("true"))
+                .filter(member -> member.is("self", "true"))
                 .map(member -> member.text("replica"))
                 .findFirst()
                 .orElse("");
@@ -115,9 +117,9 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
     List<InfoFields> reachable() {
         return info("replication").members().stream()
                 .filter(member ->
-                        member.text("connected").equals("true")
-                                && member.text("state").equals("member")
-                                && !member.text("cut_off").equals("true"))
+                        member.is("connected", "true")
+                                && member.is("state", "member")
+                                && !member.is("cut_off", "true"))
                 .toList();
     }
 
@@ -130,7 +132,7 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
                         member ->
                                 member.text("replica").equals(former)
                                         && member.text("state").matches("member|leaving")
-                                        && !member.text("self").equals("true");
+                                        && !member.is("self", "true");
         if (info("replication").members().stream().noneMatch(isMember)) {
             return true;
         }
@@ -168,17 +170,10 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
 
     /// @param patience the longest wait for the end of an [Overload]
     Reply call(Duration patience, String... words) {
-        Reply reply;
-        try {
-            reply =
-                    Overload.outlast(
-                            connection.call(words),
-                            patience,
-                            _ -> {},
-                            () -> connection.call(words));
-        } catch (IOException lost) {
-            throw lost(lost);
-        }
+        var reply =
+                ask(node ->
+                        Overload.outlast(
+                                node.call(words), patience, _ -> {}, () -> node.call(words)));
         requireRunning(reply);
         if (reply instanceof Reply.Failure(var error)) {
             throw new ImportFailed(
@@ -187,6 +182,20 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
                             : "the node answered: " + error + shard.place());
         }
         return reply;
+    }
+
+    @FunctionalInterface
+    interface Question<T> {
+        T ask(RespConnection node) throws IOException;
+    }
+
+    /// Uses the connection, and reports its loss.
+    <T> T ask(Question<T> question) {
+        try {
+            return question.ask(connection);
+        } catch (IOException lost) {
+            throw lost(lost);
+        }
     }
 
     /// A node that stops answers its last requests before it closes their connections.

@@ -5,6 +5,7 @@ import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.doors.redis.rdb.CommandReader;
 import io.minidote.doors.redis.rdb.RdbInput;
 import io.minidote.doors.redis.rdb.RdbValue;
+import java.util.ArrayList;
 import java.util.List;
 
 /// The limits of the requests that load data into a node.
@@ -60,6 +61,15 @@ public record Capacity(
     /// fit into the processor's cache.
     public long batch() {
         return Math.min(32 << 10, transaction / 8);
+    }
+
+    /// A request that ends with data, in as many arguments as it needs.
+    public List<String> withData(List<String> words, String data) {
+        var all = new ArrayList<>(words);
+        for (var at = 0L; at < data.length(); at += word) {
+            all.add(data.substring((int) at, (int) Math.min(data.length(), at + word)));
+        }
+        return all;
     }
 
     public RdbValue.Sizes sizes() {

@@ -44,7 +44,7 @@ final class Carrier {
     private final List<Lane> lanes;
     private final String lastSlots;
     private final Set<List<String>> patterns = new HashSet<>();
-    private final int argument;
+    private final Capacity capacity;
     private final long most;
     private long sentBytes;
 
@@ -59,12 +59,11 @@ final class Carrier {
                         .map(Shard::last)
                         .map(String::valueOf)
                         .collect(Collectors.joining(","));
-        var capacity =
+        capacity =
                 to.call(Capacity.REQUEST).stream()
                         .map(Capacity::of)
                         .reduce(Capacity::least)
                         .orElseThrow();
-        argument = capacity.word();
         most = Math.min(LARGEST_PORTION, capacity.transaction() / 2);
     }
 
@@ -103,7 +102,7 @@ final class Carrier {
             for (var j = 0; j < loads.size(); j++) {
                 var words =
                         List.of(Member.MOVE, "APPLY", id, Integer.toString(i), lane.feed, number);
-                to.members().get(j).send(with(words, loads.get(j)));
+                to.members().get(j).send(capacity.withData(words, loads.get(j)));
                 sentBytes += loads.get(j).length();
             }
             if (!loads.isEmpty()) {
@@ -134,15 +133,6 @@ final class Carrier {
         lane.again = new ArrayList<>();
         lane.ticket = Math.max(lane.ticket, reply.number("ticket"));
         lane.last = reply;
-    }
-
-    /// A request with data, in arguments that the new shards take.
-    private List<String> with(List<String> words, String data) {
-        var all = new ArrayList<>(words);
-        for (var at = 0L; at < data.length(); at += argument) {
-            all.add(data.substring((int) at, (int) Math.min(data.length(), at + argument)));
-        }
-        return all;
     }
 
     /// Carries everything that the members of the old shards have now, except [#staleKeys].
@@ -239,7 +229,7 @@ final class Carrier {
                     to.call(
                             cargo == null
                                     ? List.of(Member.MOVE, "DELETE", id, name.get(0), name.get(1))
-                                    : with(List.of(Member.MOVE, "PUT", id), cargo));
+                                    : capacity.withData(List.of(Member.MOVE, "PUT", id), cargo));
         }
     }
 
