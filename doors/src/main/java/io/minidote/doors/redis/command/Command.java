@@ -356,10 +356,13 @@ public record Command(
                                 || hasKeys() && manner.flags().contains("fast"));
     }
 
+    public boolean usesData() {
+        return waitsForData() && !(action instanceof Action.Talk);
+    }
+
     /// Whether a replica that is still loading refuses it, because it needs the data or because
     /// Redis does so.
     public boolean waitsForData() {
-
         return switch (action) {
             case Action.Contain _, Action.Refuse _ -> false;
             case Action.Talk _ -> !manner.flags().contains("loading");

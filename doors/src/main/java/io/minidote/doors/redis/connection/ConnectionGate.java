@@ -53,7 +53,7 @@ final class ConnectionGate {
     /// Whether a command has to [#await]. `PING`, `INFO` and administration never do, and neither
     /// does a command that gets LOADING during a start.
     boolean holds(Command command) {
-        return RequestChecks.usesData(command)
+        return command.usesData()
                 && !isAdmitted()
                 && client.login().hasEntered()
                 && (failover.isDraining()

@@ -121,7 +121,7 @@ final class RequestChecks {
     boolean awaitsLogin(Command command, Request request) {
         return login.isProvisional()
                 && door.replica().hasLoaded()
-                && (usesData(command)
+                && (command.usesData()
                         || administers(command, request)
                         || !new LoginBarrier(door.replica()).isBehind());
     }
@@ -131,10 +131,6 @@ final class RequestChecks {
                 && !(command.has(Trait.FOR_STORED_USERS)
                         && new LoginBarrier(door.replica()).awaitsCluster())
                 && !command.has(Trait.FOR_PROVISIONAL_LOGINS, session.readContext(), request);
-    }
-
-    static boolean usesData(Command command) {
-        return command.waitsForData() && !(command.action() instanceof Action.Talk);
     }
 
     /// The error for a request that may not begin.
@@ -189,7 +185,7 @@ final class RequestChecks {
             return Optional.of(Errors.loading(progress));
         }
         // The start may have ended since the login was examined.
-        return (!login.isCertain() && usesData(command))
+        return (!login.isCertain() && command.usesData())
                         || (login.isProvisional() && administers(command, request))
                 ? Optional.of(Errors.loading(Users.NOT_LOADED))
                 : RequestSlots.redirection(command, request);
