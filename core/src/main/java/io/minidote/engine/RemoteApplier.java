@@ -52,6 +52,9 @@ final class RemoteApplier {
     /// By origin, the latest frame whose elements had no room.
     private final Map<ReplicaId, Dot> refusedFrames = new TreeMap<>();
 
+    /// The same for a first shortage, which a collection may end. It is no lack of memory yet.
+    private final Map<ReplicaId, Dot> postponedFrames = new TreeMap<>();
+
     RemoteApplier(
             ReplicaContext context,
             RemovalHandler removalHandler,
@@ -149,8 +152,13 @@ final class RemoteApplier {
     /// The frame is requested again. If it still has no room, [MergeHandler] fetches a state.
     private void dropFor(FrameReservation.Missing missing) {
         droppedForMemory++;
-        if (!missing.frame.equals(refusedFrames.put(missing.frame.replica(), missing.frame))) {
-            context.note("the memory has no room for the elements of the update " + missing.frame);
+        var frame = missing.frame;
+        var isFirst = !frame.equals(postponedFrames.put(frame.replica(), frame));
+        if (isFirst && context.shortage.mayPass()) {
+            return;
+        }
+        if (!frame.equals(refusedFrames.put(frame.replica(), frame))) {
+            context.note("the memory has no room for the elements of the update " + frame);
         }
     }
 

@@ -502,6 +502,21 @@ class InPlaceMergeTest extends TransferScenario {
         assertBothHave(2);
     }
 
+    @Test
+    void onlyTheSecondShortageOfAnUpdateIsALackOfMemory() {
+        cluster.layout = Layout.TABLES.within(_ -> false);
+        b.restart();
+        cluster.settle();
+        b.replica.shortage().isRelieving = true;
+        a.update(manyMembers(BUCKET));
+        cluster.deliverAll();
+
+        assertThat(b.notes).noneMatch(note -> note.contains("no room for the elements"));
+        healFor(15);
+        assertThat(b.notes).anyMatch(note -> note.contains("no room for the elements"));
+        assertBothHave(1);
+    }
+
     /// An update whose decoding asks for memory.
     static Change<?, ?, ?> manyMembers(Bytes key) {
         var elements = IntStream.range(0, 160_000).mapToObj(i -> Bytes.of(i)).toList();
