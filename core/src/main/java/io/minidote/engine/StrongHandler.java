@@ -213,14 +213,26 @@ final class StrongHandler implements Writer.StrongPath {
                 return result;
             }
             bytes += reply.length();
-            isFull =
-                    isFull
-                            || bytes > Math.max(UNCHECKED, reply.length())
-                                    && !context.state.layout().fits().test(bytes);
+            isFull = isFull || bytes > Math.max(UNCHECKED, reply.length()) && !fits();
             return isFull
                     ? new Response.Unknown(
                             "the memory has no room for the replies of this pipeline")
                     : reply;
+        }
+
+        /// The calls have happened and can't run again, so here the writer waits for the relief.
+        private boolean fits() {
+            var room = context.state.layout().fits();
+            if (room.test(bytes)) {
+                return true;
+            }
+            var relief = context.shortage.relief;
+            if (relief == null) {
+                return false;
+            }
+            context.shortage.relief = null;
+            relief.run();
+            return room.test(bytes);
         }
     }
 

@@ -12,13 +12,15 @@ import org.junit.jupiter.api.Test;
 /// Long strong calls at replicas with a full heap. The leader is a.
 class StrongMemoryTest extends StrongScenario {
 
+    private static final ThreadLocal<Boolean> HAS_ROOM = ThreadLocal.withInitial(() -> false);
+
     StrongMemoryTest() {
         super(full());
     }
 
     private static Cluster full() {
         var cluster = Cluster.running("a", "b", "c");
-        cluster.layout = Layout.TINY.within(bytes -> bytes < 1 << 20);
+        cluster.layout = Layout.TINY.within(bytes -> bytes < 1 << 20 || HAS_ROOM.get());
         cluster.machines.values().forEach(Cluster.Machine::restart);
         cluster.settle();
         return cluster;
@@ -57,5 +59,18 @@ class StrongMemoryTest extends StrongScenario {
         var answer = send(a, Stream.generate(() -> "get").limit(17).toArray(String[]::new));
         pass(500);
         assertThat(answer.get().replaceAll("v+", "v")).isEqualTo("v ".repeat(16) + "Unknown");
+    }
+
+    @Test
+    void garbageDropsNoReplies() {
+        evaluate(_ -> new Intent.Outcome.Done(Bytes.of("v".repeat(1 << 20))));
+        var answer = send(a, Stream.generate(() -> "get").limit(17).toArray(String[]::new));
+        a.replica.shortage().relief = () -> HAS_ROOM.set(true);
+        try {
+            pass(500);
+        } finally {
+            HAS_ROOM.remove();
+        }
+        assertThat(answer.get().replaceAll("v+", "v")).isEqualTo("v ".repeat(16) + "v");
     }
 }
