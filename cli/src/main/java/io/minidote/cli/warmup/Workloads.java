@@ -17,14 +17,14 @@ import java.util.stream.Stream;
 /// load go into the start cache.
 ///
 /// The JVM discards compiled code when it takes a branch that its profile lacks. So the load has
-/// new and present keys, pipelines and single commands. It has no other data types: a node can
-/// widen a profile, but not narrow it, and code from a wide profile stays slower.
+/// new and present keys, pipelines and single commands. It needs no other data types: the launcher
+/// keeps their code out of the profiles.
 public final class Workloads {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final int CLIENTS = 8;
-    private static final int PIPELINE = 16;
+    private static final int PIPELINE = 4;
 
-    /// Three nodes then run each command 2,300 times or more, which suffices for a profile.
+    /// Three nodes then get 2,000 pipelines in all, which suffices for a profile.
     private static final int ROUNDS = 6;
 
     /// The steps of each workload. `#` is a random number below 10,000, `$` a short value and `&` a
