@@ -83,11 +83,7 @@ final class BaseLibrary {
     private static Object protectedCall(Arguments arguments) {
         var function = arguments.any(1);
         try {
-            return succeeded(
-                    arguments.run,
-                    function,
-                    Results.after(arguments.all(), 1),
-                    arguments.run.mark());
+            return succeeded(arguments.run, function, Results.after(arguments.all(), 1));
         } catch (LuaError failure) {
             // Redis gives the text of an error that one of its commands has answered.
             if (!(failure.value() instanceof LuaTable table)) {
@@ -103,16 +99,15 @@ final class BaseLibrary {
     private static Object callWithHandler(Arguments arguments) {
         var handler = arguments.any(2);
         try {
-            return succeeded(
-                    arguments.run, arguments.get(1), Results.NONE.values(), arguments.run.mark());
+            return succeeded(arguments.run, arguments.get(1), Results.NONE.values());
         } catch (LuaError failure) {
             return Results.of(
                     Boolean.FALSE, Results.first(arguments.run.call(handler, failure.value())));
         }
     }
 
-    private static Object succeeded(
-            LuaRun run, Object function, Object[] arguments, LuaRun.Mark before) {
+    private static Object succeeded(LuaRun run, Object function, Object[] arguments) {
+        var before = run.mark();
         try {
             var result = run.call(function, arguments);
             return Results.of(Operators.before(Boolean.TRUE, Results.all(result)));

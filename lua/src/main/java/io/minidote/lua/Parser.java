@@ -58,15 +58,12 @@ final class Parser {
 
     /// The end of something that began with `opening`.
     private void expectClosing(Kind kind, Kind opening, int line) {
-        if (kind() == kind) {
-            lexer.advance();
-        } else if (line == lexer.token.line()) {
-            throw lexer.error("'%s' expected".formatted(kind.text));
-        } else {
+        if (kind() != kind && line != lexer.token.line()) {
             throw lexer.error(
                     "'%s' expected (to close '%s' at line %d)"
                             .formatted(kind.text, opening.text, line));
         }
+        expect(kind);
     }
 
     private LuaString name() {
@@ -117,51 +114,39 @@ final class Parser {
 
     private Statement statement() {
         var line = lexer.token.line();
-        switch (kind()) {
-            case IF -> {
-                return ifStatement(line);
-            }
+        return switch (kind()) {
+            case IF -> ifStatement(line);
             case WHILE -> {
                 lexer.advance();
                 var condition = expression();
                 expect(Kind.DO);
                 var body = loopBody();
                 expectClosing(Kind.END_WORD, Kind.WHILE, line);
-                return new Statement.While(condition, body);
+                yield new Statement.While(condition, body);
             }
             case DO -> {
                 lexer.advance();
                 var block = block();
                 expectClosing(Kind.END_WORD, Kind.DO, line);
-                return block;
+                yield block;
             }
-            case FOR -> {
-                return forStatement(line);
-            }
-            case REPEAT -> {
-                return repeatStatement(line);
-            }
-            case FUNCTION -> {
-                return functionStatement(line);
-            }
+            case FOR -> forStatement(line);
+            case REPEAT -> repeatStatement(line);
+            case FUNCTION -> functionStatement(line);
             case LOCAL -> {
                 lexer.advance();
-                return accept(Kind.FUNCTION) ? localFunction(line) : localStatement();
+                yield accept(Kind.FUNCTION) ? localFunction(line) : localStatement();
             }
-            case RETURN -> {
-                return returnStatement();
-            }
+            case RETURN -> returnStatement();
             case BREAK -> {
                 lexer.advance();
                 if (scope.loops == 0) {
                     throw lexer.error("no loop to break");
                 }
-                return new Statement.Break();
+                yield new Statement.Break();
             }
-            default -> {
-                return expressionStatement();
-            }
-        }
+            default -> expressionStatement();
+        };
     }
 
     private Statement loopBody() {
@@ -206,8 +191,7 @@ final class Parser {
         var first = name();
         Statement loop;
         scope.open();
-        if (kind() == Kind.ASSIGN) {
-            lexer.advance();
+        if (accept(Kind.ASSIGN)) {
             var from = expression();
             expect(Kind.COMMA);
             var to = expression();
@@ -238,13 +222,10 @@ final class Parser {
         lexer.advance();
         var target = scope.variable(name(), line);
         var method = false;
-        while (kind() == Kind.DOT || kind() == Kind.COLON) {
+        while (!method && (kind() == Kind.DOT || kind() == Kind.COLON)) {
             method = kind() == Kind.COLON;
             lexer.advance();
             target = new Expression.Index(target, new Constant(name()), lexer.lastLine);
-            if (method) {
-                break;
-            }
         }
         return new Statement.Assignment(target, function(method, line), line);
     }
@@ -343,27 +324,19 @@ final class Parser {
     }
 
     private Expression unary() {
-        switch (kind()) {
-            case NOT -> {
-                lexer.advance();
-                return new Expression.Not(expression(UNARY_PRIORITY));
-            }
-            case MINUS -> {
-                lexer.advance();
-                var operand = expression(UNARY_PRIORITY);
-                return operand instanceof Constant constant
-                                && constant.value instanceof Double number
-                        ? new Constant(Numbers.negate(number))
-                        : new Expression.Minus(operand, lexer.lastLine);
-            }
-            case LENGTH -> {
-                lexer.advance();
-                return new Expression.Length(expression(UNARY_PRIORITY), lexer.lastLine);
-            }
-            default -> {
-                return simple();
-            }
+        if (accept(Kind.NOT)) {
+            return new Expression.Not(expression(UNARY_PRIORITY));
         }
+        if (accept(Kind.LENGTH)) {
+            return new Expression.Length(expression(UNARY_PRIORITY), lexer.lastLine);
+        }
+        if (accept(Kind.MINUS)) {
+            var operand = expression(UNARY_PRIORITY);
+            return operand instanceof Constant constant && constant.value instanceof Double number
+                    ? new Constant(Numbers.negate(number))
+                    : new Expression.Minus(operand, lexer.lastLine);
+        }
+        return simple();
     }
 
     private static Expression binary(Kind operator, Expression left, Expression right, int line) {
@@ -387,49 +360,46 @@ final class Parser {
     }
 
     private Expression simple() {
-        Expression constant;
-        switch (kind()) {
-            case NUMBER, STRING -> constant = new Constant(lexer.token.value());
-            case NIL -> constant = new Constant(Nil.NIL);
-            case TRUE -> constant = new Constant(Boolean.TRUE);
-            case FALSE -> constant = new Constant(Boolean.FALSE);
+        return switch (kind()) {
+            case NUMBER, STRING -> constant(lexer.token.value());
+            case NIL -> constant(Nil.NIL);
+            case TRUE -> constant(Boolean.TRUE);
+            case FALSE -> constant(Boolean.FALSE);
             case DOTS -> {
                 if (!scope.isVariadic) {
                     throw lexer.error("cannot use '...' outside a vararg function");
                 }
                 scope.usesMore = true;
-                constant = new Expression.More();
+                lexer.advance();
+                yield new Expression.More();
             }
-            case OPEN_BRACE -> {
-                return table();
-            }
+            case OPEN_BRACE -> table();
             case FUNCTION -> {
                 var line = lexer.token.line();
                 lexer.advance();
-                return function(false, line);
+                yield function(false, line);
             }
-            default -> {
-                return suffixedExpression();
-            }
-        }
+            default -> suffixedExpression();
+        };
+    }
+
+    /// Takes a token that stands for a value.
+    private Expression constant(Object value) {
         lexer.advance();
-        return constant;
+        return new Constant(value);
     }
 
     private Expression primary() {
         var line = lexer.token.line();
-        switch (kind()) {
-            case NAME -> {
-                return scope.variable(name(), line);
-            }
-            case OPEN -> {
-                lexer.advance();
-                var inside = expression();
-                expectClosing(Kind.CLOSE, Kind.OPEN, line);
-                return new Expression.Parentheses(inside);
-            }
-            default -> throw lexer.error("unexpected symbol");
+        if (kind() == Kind.NAME) {
+            return scope.variable(name(), line);
         }
+        if (!accept(Kind.OPEN)) {
+            throw lexer.error("unexpected symbol");
+        }
+        var inside = expression();
+        expectClosing(Kind.CLOSE, Kind.OPEN, line);
+        return new Expression.Parentheses(inside);
     }
 
     private Expression suffixedExpression() {
@@ -466,30 +436,20 @@ final class Parser {
     }
 
     private Expression[] arguments() {
-        switch (kind()) {
-            case STRING -> {
-                var text = new Constant(lexer.token.value());
-                lexer.advance();
-                return new Expression[] {text};
-            }
-            case OPEN_BRACE -> {
-                return new Expression[] {table()};
-            }
-            case OPEN -> {
-                var line = lexer.token.line();
-                if (line != lexer.lastLine) {
-                    throw lexer.error("ambiguous syntax (function call x new statement)");
-                }
-                lexer.advance();
-                if (accept(Kind.CLOSE)) {
-                    return new Expression[0];
-                }
-                var arguments = expressions();
-                expectClosing(Kind.CLOSE, Kind.OPEN, line);
-                return arguments;
-            }
-            default -> throw lexer.error("function arguments expected");
+        if (kind() == Kind.STRING || kind() == Kind.OPEN_BRACE) {
+            return new Expression[] {simple()};
         }
+        if (kind() != Kind.OPEN) {
+            throw lexer.error("function arguments expected");
+        }
+        var line = lexer.token.line();
+        if (line != lexer.lastLine) {
+            throw lexer.error("ambiguous syntax (function call x new statement)");
+        }
+        lexer.advance();
+        var arguments = kind() == Kind.CLOSE ? new Expression[0] : expressions();
+        expectClosing(Kind.CLOSE, Kind.OPEN, line);
+        return arguments;
     }
 
     private Expression table() {
@@ -544,8 +504,7 @@ final class Parser {
 
     private void parameters() {
         do {
-            if (kind() == Kind.DOTS) {
-                lexer.advance();
+            if (accept(Kind.DOTS)) {
                 scope.isVariadic = true;
                 return;
             } else if (kind() != Kind.NAME) {
