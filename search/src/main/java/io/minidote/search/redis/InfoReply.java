@@ -5,6 +5,7 @@ import static io.minidote.search.redis.SearchReplies.entry;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.search.index.IndexStatus;
+import io.minidote.search.index.Searcher;
 import io.minidote.search.schema.Attribute;
 import io.minidote.search.schema.Definition;
 import io.minidote.search.schema.Language;
@@ -12,7 +13,7 @@ import io.minidote.search.schema.Words;
 import io.minidote.search.service.Cursors;
 import io.minidote.search.service.IndexCounts;
 import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -21,89 +22,82 @@ import java.util.stream.Stream;
 final class InfoReply {
 
     private static final double MIB = 1 << 20;
+    private static final String GC_STATS =
+            "bytes_collected total_ms_run total_cycles average_cycle_time_ms last_run_time_ms"
+                    + " gc_numeric_trees_missed gc_blocks_denied";
 
     private InfoReply() {}
 
     static Answer of(IndexStatus index, IndexCounts totals, int cursors) {
         var definition = index.definition();
         var counts = totals.counts();
-        var all = new ArrayList<Map.Entry<Answer, Answer>>();
-        all.add(entry("index_name", new Answer.Bulk(index.name())));
-        all.add(entry("index_options", Answer.bulks(definition.options())));
-        all.add(entry("index_definition", rule(definition)));
-        all.add(
-                entry(
-                        "attributes",
-                        new Answer.Each<>(definition.attributes(), InfoReply::attribute)));
-        all.addAll(each("num_docs max_doc_id", Answer.number(counts.documents())));
-        all.addAll(each("num_terms num_records", Answer.ZERO));
-        all.addAll(zeros("inverted_sz_mb vector_index_sz_mb"));
-        all.add(entry("total_inverted_index_blocks", Answer.ZERO));
-        all.addAll(zeros("offset_vectors_sz_mb doc_table_size_mb sortable_values_size_mb"));
-        all.addAll(zeros("key_table_size_mb tag_overhead_sz_mb text_overhead_sz_mb"));
-        all.add(entry("total_index_memory_sz_mb", new Answer.Real(index.bytes() / MIB)));
-        all.addAll(zeros("geoshapes_sz_mb records_per_doc_avg bytes_per_record_avg"));
-        all.addAll(zeros("offsets_per_term_avg offset_bits_per_record_avg"));
-        all.add(entry("hash_indexing_failures", Answer.number(counts.failures())));
-        all.addAll(zeros("total_indexing_time"));
-        all.add(entry("indexing", Answer.number(totals.progress() < 1 ? 1 : 0)));
-        all.add(entry("percent_indexed", new Answer.Real(totals.progress())));
-        all.add(entry("number_of_uses", Answer.number(index.searches())));
-        all.add(entry("cleaning", Answer.ZERO));
-        all.add(
-                entry(
-                        "gc_stats",
-                        new Answer.Pairs(
-                                zeros(
-                                        "bytes_collected total_ms_run total_cycles average_cycle_time_ms"
-                                                + " last_run_time_ms gc_numeric_trees_missed gc_blocks_denied"))));
-        var open = Answer.number(cursors);
-        all.add(
-                entry(
-                        "cursor_stats",
-                        new Answer.Pairs(
-                                List.of(
-                                        entry("global_idle", open),
-                                        entry("global_total", open),
-                                        entry("index_capacity", Answer.number(Cursors.MOST)),
-                                        entry("index_total", open)))));
+        var all = new LinkedHashMap<String, Answer>();
+        all.put("index_name", new Answer.Bulk(index.name()));
+        all.put("index_options", Answer.bulks(definition.options()));
+        all.put("index_definition", rule(definition));
+        all.put("attributes", new Answer.Each<>(definition.attributes(), InfoReply::attribute));
+        all.putAll(each("num_docs max_doc_id", Answer.number(counts.documents())));
+        all.putAll(each("num_terms num_records", Answer.ZERO));
+        all.putAll(zeros("inverted_sz_mb vector_index_sz_mb"));
+        all.put("total_inverted_index_blocks", Answer.ZERO);
+        all.putAll(zeros("offset_vectors_sz_mb doc_table_size_mb sortable_values_size_mb"));
+        all.putAll(zeros("key_table_size_mb tag_overhead_sz_mb text_overhead_sz_mb"));
+        all.put("total_index_memory_sz_mb", new Answer.Real(index.bytes() / MIB));
+        all.putAll(zeros("geoshapes_sz_mb records_per_doc_avg bytes_per_record_avg"));
+        all.putAll(zeros("offsets_per_term_avg offset_bits_per_record_avg"));
+        all.put("hash_indexing_failures", Answer.number(counts.failures()));
+        all.putAll(zeros("total_indexing_time"));
+        all.put("indexing", Answer.number(totals.progress() < 1 ? 1 : 0));
+        all.put("percent_indexed", new Answer.Real(totals.progress()));
+        all.put("number_of_uses", Answer.number(index.searches()));
+        all.put("cleaning", Answer.ZERO);
+        all.put("gc_stats", pairs(zeros(GC_STATS)));
+        all.put("cursor_stats", cursors(cursors));
         if (definition.hasOwnStopWords()) {
-            all.add(
-                    entry(
-                            "stopwords_list",
-                            Answer.bulks(definition.stopWords().stream().sorted().toList())));
+            all.put(
+                    "stopwords_list",
+                    Answer.bulks(definition.stopWords().stream().sorted().toList()));
         }
-        all.add(
-                entry(
-                        "dialect_stats",
-                        new Answer.Pairs(
-                                each("dialect_1 dialect_2 dialect_3 dialect_4", Answer.ZERO))));
-        all.add(
-                entry(
-                        "Index Errors",
-                        new Answer.Pairs(
-                                List.of(
-                                        entry(
-                                                "indexing failures",
-                                                Answer.number(counts.failures())),
-                                        entry("last indexing error", orNone(counts.error())),
-                                        entry(
-                                                "last indexing error key",
-                                                orNone(counts.failedKey())),
-                                        entry(
-                                                "background indexing status",
-                                                Answer.bulk(status(index)))))));
-        all.add(entry("field statistics", Answer.NOTHING));
-        all.add(entry("backlog", Answer.number(index.backlog())));
-        all.add(entry("merging", Answer.number(index.isMerging() ? 1 : 0)));
-        return new Answer.Pairs(all);
+        all.put(
+                "dialect_stats",
+                pairs(each("dialect_1 dialect_2 dialect_3 dialect_4", Answer.ZERO)));
+        all.put("Index Errors", errors(index, counts));
+        all.put("field statistics", Answer.NOTHING);
+        all.put("backlog", Answer.number(index.backlog()));
+        all.put("merging", Answer.number(index.isMerging() ? 1 : 0));
+        return pairs(all);
     }
 
-    private static List<Map.Entry<Answer, Answer>> each(String names, Answer value) {
-        return Stream.of(names.split(" ")).map(name -> entry(name, value)).toList();
+    private static Answer cursors(int open) {
+        var all = each("global_idle global_total", Answer.number(open));
+        all.put("index_capacity", Answer.number(Cursors.MOST));
+        all.put("index_total", Answer.number(open));
+        return pairs(all);
     }
 
-    private static List<Map.Entry<Answer, Answer>> zeros(String names) {
+    private static Answer errors(IndexStatus index, Searcher.Counts counts) {
+        var all = new LinkedHashMap<String, Answer>();
+        all.put("indexing failures", Answer.number(counts.failures()));
+        all.put("last indexing error", orNone(counts.error()));
+        all.put("last indexing error key", orNone(counts.failedKey()));
+        all.put("background indexing status", Answer.bulk(status(index)));
+        return pairs(all);
+    }
+
+    private static Answer pairs(Map<String, Answer> all) {
+        return new Answer.Pairs(
+                all.entrySet().stream()
+                        .map(each -> entry(each.getKey(), each.getValue()))
+                        .toList());
+    }
+
+    private static Map<String, Answer> each(String names, Answer value) {
+        var all = new LinkedHashMap<String, Answer>();
+        Stream.of(names.split(" ")).forEach(name -> all.put(name, value));
+        return all;
+    }
+
+    private static Map<String, Answer> zeros(String names) {
         return each(names, new Answer.Real(0));
     }
 
