@@ -40,12 +40,10 @@ public record Tunable(
                     new Tunable(
                             "maxmemory-policy",
                             (_, text) ->
-                                    EvictionPolicy.of(text).isPresent()
-                                            ? Optional.empty()
-                                            : Optional.of(
-                                                    "argument(s) must be one of the following: "
-                                                            + String.join(
-                                                                    ", ", EvictionPolicy.names())),
+                                    unless(
+                                            EvictionPolicy.of(text).isPresent(),
+                                            "argument(s) must be one of the following: "
+                                                    + String.join(", ", EvictionPolicy.names())),
                             door -> door.eviction().policy().toString(),
                             (door, text) ->
                                     door.eviction().policy(EvictionPolicy.of(text).orElseThrow())),
@@ -92,11 +90,9 @@ public record Tunable(
                     new Tunable(
                             "sentinel-masters",
                             (_, text) ->
-                                    text.length() <= LONGEST_NAMES
-                                            ? Optional.empty()
-                                            : Optional.of(
-                                                    "the names have at most %d letters"
-                                                            .formatted(LONGEST_NAMES)),
+                                    unless(
+                                            text.length() <= LONGEST_NAMES,
+                                            "the names have at most " + LONGEST_NAMES + " letters"),
                             door -> String.join(",", door.masterNames()),
                             (door, text) ->
                                     door.masterNames(
@@ -120,11 +116,9 @@ public record Tunable(
                     new Tunable(
                             KeyEvents.SETTING,
                             (_, letters) ->
-                                    KeyEvents.isValid(letters)
-                                            ? Optional.empty()
-                                            : Optional.of(
-                                                    "Invalid event class character. Use"
-                                                            + " 'Ag$lshzxeKEtmdn'."),
+                                    unless(
+                                            KeyEvents.isValid(letters),
+                                            "Invalid event class character. Use 'Ag$lshzxeKEtmdn'."),
                             door -> door.keyEvents().wanted(),
                             (door, letters) -> door.keyEvents().want(letters)));
 
@@ -147,10 +141,9 @@ public record Tunable(
         return new Tunable(
                 name,
                 (_, text) ->
-                        duration(text).isPresent()
-                                ? Optional.empty()
-                                : Optional.of(
-                                        "argument must be milliseconds, or a duration such as 2s"),
+                        unless(
+                                duration(text).isPresent(),
+                                "argument must be milliseconds, or a duration such as 2s"),
                 door -> Long.toString(door.searchTimeout().toMillis()),
                 (door, text) -> door.searchTimeout(duration(text).orElseThrow()));
     }
@@ -179,14 +172,18 @@ public record Tunable(
                 (door, text) -> set.accept(door.commandStats(), Long.parseLong(text)));
     }
 
+    private static Optional<String> unless(boolean isValid, String why) {
+        return isValid ? Optional.empty() : Optional.of(why);
+    }
+
     private static Optional<String> wrong(String text, long least, long most) {
         var value = Bytes.of(text).integer();
         if (value.isEmpty()) {
             return Optional.of("argument couldn't be parsed into an integer");
         }
-        return value.getAsLong() < least || value.getAsLong() > most
-                ? Optional.of("argument must be between %d and %d inclusive".formatted(least, most))
-                : Optional.empty();
+        return unless(
+                least <= value.getAsLong() && value.getAsLong() <= most,
+                "argument must be between %d and %d inclusive".formatted(least, most));
     }
 
     /// The memory of the process is divided when the node starts, so the limit can only be lowered.
@@ -196,11 +193,9 @@ public record Tunable(
         if (bytes.isEmpty()) {
             return Optional.of("argument must be a memory value");
         }
-        return bytes.getAsLong() > most
-                ? Optional.of(
-                        "a higher limit needs memory.max, set when the node starts; here it is %d"
-                                .formatted(most))
-                : Optional.empty();
+        return unless(
+                bytes.getAsLong() <= most,
+                "a higher limit needs memory.max, set when the node starts; here it is " + most);
     }
 
     /// The other limits follow from `limit.value` when the node starts, so no value may be larger.

@@ -1,8 +1,9 @@
 package io.minidote.doors.redis.script;
 
+import static io.minidote.doors.redis.script.ScriptReplies.refusal;
+
 import io.minidote.doors.redis.protocol.Doubles;
 import io.minidote.lua.Arguments;
-import io.minidote.lua.LuaError;
 import io.minidote.lua.LuaFunction;
 import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
@@ -12,13 +13,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /// The functions that a library registers while it is loaded.
 final class FunctionRegistry {
-
-    private static final Set<String> FLAGS =
-            Set.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
     static final String WRONG_NAME =
             "Library names can only contain letters, numbers, or underscores(_) and must be at least"
@@ -67,53 +64,49 @@ final class FunctionRegistry {
         return Arguments.results();
     }
 
-    private static LuaError wrong(Arguments arguments, String why) {
-        return arguments.raise(ScriptReplies.error("ERR " + why));
-    }
-
     private void add(Arguments arguments) {
         var function =
                 switch (arguments.count()) {
                     case 1 -> named(arguments);
                     case 2 -> {
                         if (!(arguments.get(1) instanceof LuaString name)) {
-                            throw wrong(
+                            throw refusal(
                                     arguments,
                                     "first argument to redis.register_function must be a string");
                         }
                         if (!(arguments.get(2) instanceof LuaFunction callback)) {
-                            throw wrong(
+                            throw refusal(
                                     arguments,
                                     "second argument to redis.register_function must be a function");
                         }
                         yield new Function(name.toString(), callback, List.of(), "");
                     }
                     default ->
-                            throw wrong(
+                            throw refusal(
                                     arguments,
                                     "wrong number of arguments to redis.register_function");
                 };
         if (!isName(function.name())) {
-            throw wrong(arguments, WRONG_NAME);
+            throw refusal(arguments, WRONG_NAME);
         }
         if (functions.putIfAbsent(function.name(), function) != null) {
-            throw wrong(arguments, "Function already exists in the library");
+            throw refusal(arguments, "Function already exists in the library");
         }
     }
 
     private Function named(Arguments arguments) {
         if (!(arguments.get(1) instanceof LuaTable table)) {
-            throw wrong(
+            throw refusal(
                     arguments,
                     "calling redis.register_function with a single argument is only applicable to Lua"
                             + " table (representing named arguments).");
         }
         table.forEach((key, value) -> check(arguments, key, value));
         if (!(table.get("function_name") instanceof LuaString name)) {
-            throw wrong(arguments, "redis.register_function must get a function name argument");
+            throw refusal(arguments, "redis.register_function must get a function name argument");
         }
         if (!(table.get("callback") instanceof LuaFunction callback)) {
-            throw wrong(arguments, "redis.register_function must get a callback argument");
+            throw refusal(arguments, "redis.register_function must get a callback argument");
         }
         var flags = new ArrayList<String>();
         if (table.get("flags") instanceof LuaTable given) {
@@ -121,8 +114,8 @@ final class FunctionRegistry {
                     expect(key instanceof Number, "flags must be a list, such as {'no-writes'}"));
             for (var at = 1; given.get(at) != Nil.NIL; at++) {
                 var flag = given.get(at).toString();
-                if (!FLAGS.contains(flag)) {
-                    throw wrong(arguments, "unknown flag given");
+                if (!ScriptFlags.KNOWN.contains(flag)) {
+                    throw refusal(arguments, "unknown flag given");
                 }
                 flags.add(flag);
             }
@@ -139,21 +132,21 @@ final class FunctionRegistry {
 
     private void check(Arguments arguments, Object key, Object value) {
         if (!isText(key)) {
-            throw wrong(
+            throw refusal(
                     arguments,
                     "named argument key given to redis.register_function is not a string");
         }
         switch (key.toString()) {
             case "function_name" -> {
                 if (!(value instanceof LuaString)) {
-                    throw wrong(
+                    throw refusal(
                             arguments,
                             "function_name argument given to redis.register_function must be a string");
                 }
             }
             case "callback" -> {
                 if (!(value instanceof LuaFunction)) {
-                    throw wrong(
+                    throw refusal(
                             arguments,
                             "callback argument given to redis.register_function must be a function");
                 }
@@ -166,7 +159,8 @@ final class FunctionRegistry {
                     expect(
                             value instanceof LuaTable,
                             "flags argument to redis.register_function must be a table representing function flags");
-            default -> throw wrong(arguments, "unknown argument given to redis.register_function");
+            default ->
+                    throw refusal(arguments, "unknown argument given to redis.register_function");
         }
     }
 

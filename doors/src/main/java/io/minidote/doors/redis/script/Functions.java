@@ -301,12 +301,7 @@ public final class Functions {
         }
         var host = new ScriptHost();
         var door = ScriptContext.of(request);
-        var run =
-                new LuaRun(
-                        ScriptApi.globalsOfFunctions(),
-                        door.options().scripts().limits(),
-                        door.runningScript().random,
-                        host);
+        var run = host.newRun(ScriptApi.globalsOfFunctions(), door, door.runningScript().random);
         return door.runningScript()
                 .during(writing, run, () -> call(code.get(), run, host, writing, request, writes));
     }

@@ -4,7 +4,6 @@ import io.minidote.base.Bytes;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.lua.Chunk;
 import io.minidote.lua.LuaError;
-import io.minidote.lua.LuaRun;
 import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
 import io.minidote.lua.RedisRandom;
@@ -40,12 +39,7 @@ record Library(
     /// Loads a library only to learn its functions, within a time limit. From any thread.
     static Library examine(Bytes code, ScriptContext door) throws Unloadable {
         var host = new ScriptHost();
-        var run =
-                new LuaRun(
-                        ScriptApi.globalsOfFunctions(),
-                        door.options().scripts().limits(),
-                        new RedisRandom(),
-                        host);
+        var run = host.newRun(ScriptApi.globalsOfFunctions(), door, new RedisRandom());
         return load(
                 code,
                 door.scripts(),

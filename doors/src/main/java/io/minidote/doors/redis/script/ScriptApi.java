@@ -1,11 +1,12 @@
 package io.minidote.doors.redis.script;
 
+import static io.minidote.doors.redis.script.ScriptReplies.refusal;
+
 import io.minidote.doors.redis.command.CommandTable;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.lua.Arguments;
 import io.minidote.lua.Globals;
-import io.minidote.lua.LuaError;
 import io.minidote.lua.LuaLibrary;
 import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
@@ -151,13 +152,9 @@ final class ScriptApi {
         return result;
     }
 
-    private static LuaError refusal(Arguments arguments, String error) {
-        return arguments.raise(ScriptReplies.error(error));
-    }
-
     private static LuaString text(Arguments arguments) {
         if (arguments.count() != 1 || !(arguments.get(1) instanceof LuaString text)) {
-            throw refusal(arguments, "ERR wrong number or type of arguments");
+            throw refusal(arguments, "wrong number or type of arguments");
         }
         return text;
     }
@@ -179,20 +176,20 @@ final class ScriptApi {
 
     private static Object sha1(Arguments arguments) {
         if (arguments.count() != 1) {
-            throw refusal(arguments, "ERR wrong number of arguments");
+            throw refusal(arguments, "wrong number of arguments");
         }
         return ScriptReplies.string(ScriptCache.hash(ScriptReplies.bytes(arguments.string(1))));
     }
 
     private static Object log(Arguments arguments) {
         if (arguments.count() < 2) {
-            throw refusal(arguments, "ERR redis.log() requires two arguments or more.");
+            throw refusal(arguments, "redis.log() requires two arguments or more.");
         }
         if (!(arguments.get(1) instanceof Double level)) {
-            throw refusal(arguments, "ERR First argument must be a number (log level).");
+            throw refusal(arguments, "First argument must be a number (log level).");
         }
         if (level < DEBUG || level > WARNING) {
-            throw refusal(arguments, "ERR Invalid debug level.");
+            throw refusal(arguments, "Invalid debug level.");
         }
         var message = new StringBuilder();
         for (var place = 2; place <= arguments.count() && message.length() < LONGEST_LOG; place++) {
@@ -212,11 +209,11 @@ final class ScriptApi {
 
     private static Object chooseProtocol(Arguments arguments) {
         if (arguments.count() != 1) {
-            throw refusal(arguments, "ERR redis.setresp() requires one argument.");
+            throw refusal(arguments, "redis.setresp() requires one argument.");
         }
         var version = arguments.number(1);
         if (version != RespWriter.RESP2 && version != RespWriter.RESP3) {
-            throw refusal(arguments, "ERR RESP version must be 2 or 3.");
+            throw refusal(arguments, "RESP version must be 2 or 3.");
         }
         ScriptHost.work(arguments).protocol((int) version);
         return Arguments.results();
@@ -225,13 +222,13 @@ final class ScriptApi {
     /// All changes of a script are replicated, whatever mode it chooses.
     private static Object chooseReplication(Arguments arguments) {
         if (arguments.count() != 1) {
-            throw refusal(arguments, "ERR redis.set_repl() requires one argument.");
+            throw refusal(arguments, "redis.set_repl() requires one argument.");
         }
         var flags = arguments.number(1);
         if (flags < 0 || flags > 3) {
             throw refusal(
                     arguments,
-                    "ERR Invalid replication flags. Please use REPL_AOF, REPL_REPLICA,"
+                    "Invalid replication flags. Please use REPL_AOF, REPL_REPLICA,"
                             + " REPL_ALL or REPL_NONE.");
         }
         return Arguments.results();

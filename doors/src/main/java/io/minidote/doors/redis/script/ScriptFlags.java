@@ -9,7 +9,9 @@ import java.util.List;
 record ScriptFlags(boolean writes) {
 
     static final ScriptFlags USUAL = new ScriptFlags(true);
-    private static final List<String> KNOWN =
+
+    /// The flags of scripts and of functions.
+    static final List<String> KNOWN =
             List.of("no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
 
     /// @throws IllegalArgumentException with Redis's words, where the line is wrong

@@ -6,6 +6,7 @@ import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RawText;
 import io.minidote.doors.redis.protocol.RespWriter;
+import io.minidote.lua.Arguments;
 import io.minidote.lua.LuaError;
 import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
@@ -59,6 +60,11 @@ final class ScriptReplies {
 
     static LuaTable error(String message) {
         return single(ERROR, LuaString.owning(RawText.bytes(message)));
+    }
+
+    /// The error that a function of `redis` raises.
+    static LuaError refusal(Arguments arguments, String why) {
+        return arguments.raise(error("ERR " + why));
     }
 
     static LuaTable status(LuaString word) {

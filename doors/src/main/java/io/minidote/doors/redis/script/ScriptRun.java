@@ -84,9 +84,8 @@ final class ScriptRun {
 
     private Bytes[] words(Arguments arguments) {
         if (arguments.count() == 0) {
-            throw arguments.raise(
-                    ScriptReplies.error(
-                            "ERR Please specify at least one argument for this redis lib call"));
+            throw ScriptReplies.refusal(
+                    arguments, "Please specify at least one argument for this redis lib call");
         }
         memory.measure();
         var words = new Bytes[arguments.count()];
@@ -97,9 +96,8 @@ final class ScriptRun {
             } else if (value instanceof Double number) {
                 words[at] = Bytes.of(Doubles.text(number));
             } else {
-                throw arguments.raise(
-                        ScriptReplies.error(
-                                "ERR Lua redis lib command arguments must be strings or integers"));
+                throw ScriptReplies.refusal(
+                        arguments, "Lua redis lib command arguments must be strings or integers");
             }
         }
         return words;
@@ -178,8 +176,8 @@ final class ScriptRun {
         var asked = new Request(bucket, words, 0, request.door(), request.login());
         var command = request.door().commands().asked(words);
         if (command.isEmpty()) {
-            throw arguments.raise(
-                    ScriptReplies.error("ERR Invalid command passed to redis.acl_check_cmd()"));
+            throw ScriptReplies.refusal(
+                    arguments, "Invalid command passed to redis.acl_check_cmd()");
         }
         return request.login().isEmpty()
                 || request.login().get().allows(command.get(), asked, context);

@@ -15,7 +15,6 @@ import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.script.ScriptCache.Script;
 import io.minidote.lua.LuaError;
-import io.minidote.lua.LuaRun;
 import io.minidote.lua.LuaString;
 import io.minidote.lua.LuaTable;
 import io.minidote.lua.ScriptStopped;
@@ -281,12 +280,7 @@ public final class Scripts {
         var host = new ScriptHost();
         host.work(work);
         var door = ScriptContext.of(request);
-        var run =
-                new LuaRun(
-                        ScriptApi.globals(request, keys),
-                        door.options().scripts().limits(),
-                        door.runningScript().random,
-                        host);
+        var run = host.newRun(ScriptApi.globals(request, keys), door, door.runningScript().random);
         return door.runningScript()
                 .during(
                         writing,
