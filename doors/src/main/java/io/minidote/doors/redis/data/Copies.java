@@ -23,7 +23,9 @@ import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import io.minidote.state.Location;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /// Commands that copy or rename keys. A copy gets the values of all objects of the key, and its
 /// expiry. The metadata of an object stays at the old key, and so do concurrent updates.
@@ -134,40 +136,43 @@ public final class Copies {
 
     private static Answer overwrite(
             Writing writing, Bytes bucket, Bytes key, Bytes target, Bytes to) {
-        if (KeySpace.clear(writing, target, to) instanceof Answer.Failure failure) {
-            return failure;
-        }
-        for (var type : writing.types(bucket, key)) {
-            if (copy(writing, new Key<>(bucket, key, type), target, to)
-                    instanceof Answer.Failure failure) {
-                return failure;
+        return KeySpace.clear(writing, target, to) instanceof Answer.Failure failure
+                ? failure
+                : Content.of(writing, bucket, key).put(writing, target, to);
+    }
+
+    /// The objects of a key, and its expiry.
+    record Content(Bytes key, List<Payload.Item<?, ?, ?>> items, OptionalLong due) {
+
+        static Content of(Writing writing, Bytes bucket, Bytes key) {
+            var items = new ArrayList<Payload.Item<?, ?, ?>>();
+            for (var type : writing.types(bucket, key)) {
+                items.add(item(writing, new Key<>(bucket, key, type)));
             }
+            return new Content(key, items, Lifetimes.due(ReadContext.of(writing), bucket, key));
         }
-        var due = Lifetimes.due(ReadContext.of(writing), bucket, key);
-        return due.isPresent()
-                ? Lifetimes.give(writing, target, to, new Lifetimes.Life.Until(due.getAsLong()))
-                : Answer.OK;
-    }
 
-    private static <S extends Crdt<S, O, E>, O, E> Answer copy(
-            Writing writing, Key<S, O, E> from, Bytes target, Bytes to) {
-        return make(writing, writing.read(from), new Key<>(target, to, from.type()), from.key());
-    }
+        private static <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(
+                Writing writing, Key<S, O, E> key) {
+            return new Payload.Item<>(key.type(), writing.read(key));
+        }
 
-    /// Gives an empty key the values of these objects.
-    static Answer make(
-            Writing writing, Bytes bucket, Bytes key, List<Payload.Item<?, ?, ?>> items) {
-        for (var item : items) {
-            if (make(writing, bucket, key, item) instanceof Answer.Failure failure) {
-                return failure;
+        /// Gives an empty key these values. Returns OK or the reason for a refusal.
+        Answer put(Writing writing, Bytes bucket, Bytes to) {
+            for (var item : items) {
+                if (put(writing, bucket, to, item) instanceof Answer.Failure failure) {
+                    return failure;
+                }
             }
+            return due.isPresent()
+                    ? Lifetimes.give(writing, bucket, to, new Lifetimes.Life.Until(due.getAsLong()))
+                    : Answer.OK;
         }
-        return Answer.OK;
-    }
 
-    private static <S extends Crdt<S, O, E>, O, E> Answer make(
-            Writing writing, Bytes bucket, Bytes key, Payload.Item<S, O, E> item) {
-        return make(writing, item.state(), new Key<>(bucket, key, item.type()), key);
+        private <S extends Crdt<S, O, E>, O, E> Answer put(
+                Writing writing, Bytes bucket, Bytes to, Payload.Item<S, O, E> item) {
+            return make(writing, item.state(), new Key<>(bucket, to, item.type()), key);
+        }
     }
 
     /// Gives an empty object the value of another one. Returns OK or the reason for a refusal.

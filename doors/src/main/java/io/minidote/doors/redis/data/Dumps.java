@@ -24,6 +24,7 @@ import io.minidote.doors.redis.rdb.RedisPayload;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 
 /// DUMP and RESTORE: a client reads the content of a key as bytes, and writes it to this or another
 /// server.
@@ -176,7 +177,7 @@ public final class Dumps {
         if (KeySpace.clear(writing, bucket, key) instanceof Answer.Failure failure) {
             return failure;
         }
-        var made = Copies.make(writing, bucket, key, items);
+        var made = new Copies.Content(key, items, OptionalLong.empty()).put(writing, bucket, key);
         return made instanceof Answer.Failure ? made : Lifetimes.give(writing, bucket, key, life);
     }
 }

@@ -130,27 +130,10 @@ public final class FieldLifetimes {
             Key<RecursiveResetMap, Operation, Effect> key,
             Bytes field,
             Life life) {
-        return switch (life) {
-            case Life.Kept _ -> say(writing, key, field, Expiry.Operation.KEEP);
-            case Life.Dropped _ -> say(writing, key, field, new Expiry.Operation.Reset());
-            case Life.Endless _ -> say(writing, key, field, new Expiry.Operation.Persist());
-            case Life.Until(var millis) ->
-                    millis <= writing.expiredUpTo()
-                            ? RedisType.update(writing, key, Hashes.removal(List.of(field)))
-                            : say(
-                                    writing,
-                                    key,
-                                    field,
-                                    new Expiry.Operation.ExpireAt(Math.min(millis, Expiry.LATEST)));
-        };
-    }
-
-    private static Answer say(
-            Writing writing,
-            Key<RecursiveResetMap, Operation, Effect> key,
-            Bytes field,
-            Expiry.Operation operation) {
-        var change = new Field<>(field, Expiry.TYPE).change(operation);
+        if (Lifetimes.hasPassed(writing, life)) {
+            return RedisType.update(writing, key, Hashes.removal(List.of(field)));
+        }
+        var change = new Field<>(field, Expiry.TYPE).change(Lifetimes.operation(life));
         return RedisType.update(writing, key, new Operation.Update(change));
     }
 

@@ -170,24 +170,24 @@ public final class Lifetimes {
     /// Sets the expiry of an existing key. Deletes the key at once if the time has passed. Returns
     /// OK or the reason for a refusal.
     public static Answer give(Writing writing, Bytes bucket, Bytes key, Life life) {
-        return switch (life) {
-            case Life.Kept _ -> say(writing, bucket, key, Expiry.Operation.KEEP);
-            case Life.Dropped _ -> say(writing, bucket, key, DROP);
-            case Life.Endless _ -> say(writing, bucket, key, new Expiry.Operation.Persist());
-            case Life.Until(var millis) ->
-                    millis <= writing.expiredUpTo()
-                            ? KeySpace.clear(writing, bucket, key)
-                            : say(
-                                    writing,
-                                    bucket,
-                                    key,
-                                    new Expiry.Operation.ExpireAt(Math.min(millis, Expiry.LATEST)));
-        };
+        return hasPassed(writing, life)
+                ? KeySpace.clear(writing, bucket, key)
+                : RedisType.update(writing, expiry(bucket, key), operation(life));
     }
 
-    private static Answer say(
-            Writing writing, Bytes bucket, Bytes key, Expiry.Operation operation) {
-        return RedisType.update(writing, expiry(bucket, key), operation);
+    static boolean hasPassed(Writing writing, Life life) {
+        return life instanceof Life.Until(var millis) && millis <= writing.expiredUpTo();
+    }
+
+    /// The operation on the expiry of a key or field, for a time that has not passed.
+    static Expiry.Operation operation(Life life) {
+        return switch (life) {
+            case Life.Kept _ -> Expiry.Operation.KEEP;
+            case Life.Dropped _ -> DROP;
+            case Life.Endless _ -> new Expiry.Operation.Persist();
+            case Life.Until(var millis) ->
+                    new Expiry.Operation.ExpireAt(Math.min(millis, Expiry.LATEST));
+        };
     }
 
     // --- EXPIRE and its variants

@@ -4,8 +4,6 @@ import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
 import static io.minidote.doors.redis.command.CommandGroup.SERVER;
 
 import io.minidote.base.Bytes;
-import io.minidote.crdt.Crdt;
-import io.minidote.crdt.Key;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Databases;
@@ -14,15 +12,13 @@ import io.minidote.doors.redis.command.Fact;
 import io.minidote.doors.redis.command.KeyAccess;
 import io.minidote.doors.redis.command.KeyEvent;
 import io.minidote.doors.redis.command.Keys;
-import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
+import io.minidote.doors.redis.data.Copies.Content;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import io.minidote.state.Location;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /// Commands that move keys to another database.
@@ -53,9 +49,6 @@ public final class Moves {
                             Trait.FOR_EVERY_SHARD,
                             Fact.categories("dangerous", "keyspace")));
 
-    /// The content of a key, and its expiry.
-    private record Content(Bytes key, List<Payload.Item<?, ?, ?>> items, OptionalLong due) {}
-
     private Moves() {}
 
     private static Answer move(Writing writing, Request request) {
@@ -80,10 +73,10 @@ public final class Moves {
     }
 
     private static Answer move(Writing writing, Bytes key, Bytes from, Bytes to) {
-        var content = content(writing, from, key);
+        var content = Content.of(writing, from, key);
         return KeySpace.clear(writing, from, key) instanceof Answer.Failure failure
                 ? failure
-                : Answer.after(put(writing, to, content), Answer.ONE);
+                : Answer.after(content.put(writing, to, key), Answer.ONE);
     }
 
     private static Answer swap(Writing writing, Request request) {
@@ -124,21 +117,8 @@ public final class Moves {
     private static List<Content> contents(Writing writing, Bytes bucket) {
         writing.changesAll(bucket);
         return Databases.keys(writing.bucket(bucket)).stream()
-                .map(key -> content(writing, bucket, key))
+                .map(key -> Content.of(writing, bucket, key))
                 .toList();
-    }
-
-    private static Content content(Writing writing, Bytes bucket, Bytes key) {
-        var items = new ArrayList<Payload.Item<?, ?, ?>>();
-        for (var type : writing.types(bucket, key)) {
-            items.add(item(writing, new Key<>(bucket, key, type)));
-        }
-        return new Content(key, items, Lifetimes.due(ReadContext.of(writing), bucket, key));
-    }
-
-    private static <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(
-            Writing writing, Key<S, O, E> key) {
-        return new Payload.Item<>(key.type(), writing.read(key));
     }
 
     private static Answer replace(
@@ -149,21 +129,10 @@ public final class Moves {
             }
         }
         for (var content : after) {
-            if (put(writing, bucket, content) instanceof Answer.Failure failure) {
+            if (content.put(writing, bucket, content.key()) instanceof Answer.Failure failure) {
                 return failure;
             }
         }
         return Answer.OK;
-    }
-
-    private static Answer put(Writing writing, Bytes bucket, Content content) {
-        var made = Copies.make(writing, bucket, content.key(), content.items());
-        return made instanceof Answer.Failure || content.due().isEmpty()
-                ? made
-                : Lifetimes.give(
-                        writing,
-                        bucket,
-                        content.key(),
-                        new Lifetimes.Life.Until(content.due().getAsLong()));
     }
 }

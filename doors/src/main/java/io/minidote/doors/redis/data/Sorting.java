@@ -33,7 +33,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// SORT: returns the elements of a list, set or sorted set in numeric or alphabetic order, or in
 /// the order of other keys' values.
@@ -104,102 +106,91 @@ public final class Sorting {
 
     /// The prefixes of the keys that a SORT reads by its patterns.
     private static List<Bytes> prefixes(List<Bytes> words) {
-        return read(words, true) instanceof Asked.Order order
-                ? Stream.concat(order.by().stream(), order.get().stream())
+        var order = new Order(words, true);
+        return order.error != null
+                ? List.of()
+                : Stream.concat(order.by.stream(), order.get.stream())
                         .filter(pattern -> star(pattern) >= 0)
                         .map(pattern -> pattern.slice(0, star(pattern)))
-                        .toList()
-                : List.of();
+                        .toList();
     }
 
     /// Whether a request is a SORT without STORE.
     private static boolean onlyReads(Request request) {
-        return read(request.from(0), true) instanceof Asked.Order order && order.target().isEmpty();
+        var order = new Order(request.from(0), true);
+        return order.error == null && order.target.isEmpty();
     }
 
     /// Answers a request that only reads.
     private static Command.Reading reading(boolean mayStore) {
         return (context, request) ->
-                switch (read(request.from(0), mayStore)) {
-                    case Asked.Wrong(var why) -> why;
-                    case Asked.Order order -> answer(sorted(context, request, order));
-                };
+                sorted(context, request, new Order(request.from(0), mayStore), Sorting::answer);
     }
 
-    private sealed interface Asked {
+    /// The options of a request.
+    private static final class Order {
+        /// The pattern of the keys whose strings determine the order.
+        Optional<Bytes> by = Optional.empty();
 
-        /// @param by the pattern of the keys whose strings determine the order
-        /// @param get the patterns of the values to return; empty for the elements themselves
-        record Order(
-                Optional<Bytes> by,
-                List<Bytes> get,
-                long offset,
-                long count,
-                boolean descending,
-                boolean alphabetic,
-                Optional<Bytes> target)
-                implements Asked {
+        /// The patterns of the values to return; empty for the elements themselves.
+        final List<Bytes> get = new ArrayList<>();
 
-            /// A pattern without a `*` is the same for all elements, so they stay in their order.
-            boolean asTheyAre() {
-                return by.isPresent() && star(by.get()) < 0;
-            }
-        }
+        long offset;
+        long count = -1;
+        boolean descending;
+        boolean alphabetic;
+        Optional<Bytes> target = Optional.empty();
+        @Nullable Answer error;
 
-        record Wrong(Answer why) implements Asked {}
-    }
-
-    private static Asked read(List<Bytes> words, boolean mayStore) {
-        var by = Optional.<Bytes>empty();
-        var get = new ArrayList<Bytes>();
-        var offset = 0L;
-        var count = -1L;
-        var descending = false;
-        var alphabetic = false;
-        var target = Optional.<Bytes>empty();
-        for (var at = 2; at < words.size(); at++) {
-            var left = words.size() - at - 1;
-            var option = Request.upper(words.get(at));
-            if (option.equals("ASC")) {
-                descending = false;
-            } else if (option.equals("DESC")) {
-                descending = true;
-            } else if (option.equals("ALPHA")) {
-                alphabetic = true;
-            } else if (option.equals("LIMIT") && left >= 2) {
-                var first = words.get(at + 1).integer();
-                var most = words.get(at + 2).integer();
-                if (first.isEmpty() || most.isEmpty()) {
-                    return new Asked.Wrong(Errors.NOT_AN_INTEGER);
+        Order(List<Bytes> words, boolean mayStore) {
+            for (var at = 2; at < words.size() && error == null; at++) {
+                var left = words.size() - at - 1;
+                var option = Request.upper(words.get(at));
+                if (option.equals("ASC") || option.equals("DESC")) {
+                    descending = option.equals("DESC");
+                } else if (option.equals("ALPHA")) {
+                    alphabetic = true;
+                } else if (option.equals("LIMIT") && left >= 2) {
+                    offset = integer(words.get(++at));
+                    count = integer(words.get(++at));
+                } else if (option.equals("STORE") && left >= 1 && mayStore) {
+                    target = Optional.of(words.get(++at));
+                } else if (option.equals("BY") && left >= 1) {
+                    by = Optional.of(words.get(++at));
+                } else if (option.equals("GET") && left >= 1) {
+                    get.add(words.get(++at));
+                } else {
+                    error = Errors.SYNTAX;
                 }
-                offset = first.getAsLong();
-                count = most.getAsLong();
-                at += 2;
-            } else if (option.equals("STORE") && left >= 1 && mayStore) {
-                target = Optional.of(words.get(++at));
-            } else if (option.equals("BY") && left >= 1) {
-                by = Optional.of(words.get(++at));
-            } else if (option.equals("GET") && left >= 1) {
-                get.add(words.get(++at));
-            } else {
-                return new Asked.Wrong(Errors.SYNTAX);
             }
         }
-        return new Asked.Order(by, get, offset, count, descending, alphabetic, target);
+
+        private long integer(Bytes word) {
+            var number = word.integer();
+            if (number.isEmpty()) {
+                error = Errors.NOT_AN_INTEGER;
+            }
+            return number.orElse(0);
+        }
+
+        /// A pattern without a `*` is the same for all elements, so they stay in their order.
+        boolean asTheyAre() {
+            return by.isPresent() && star(by.get()) < 0;
+        }
     }
 
     private static Answer sort(Writing writing, Request request) {
-        var asked = read(request.from(0), true);
-        if (!(asked instanceof Asked.Order order)) {
-            return ((Asked.Wrong) asked).why();
-        }
-        var sorted = sorted(ReadContext.of(writing), request, order);
-        if (sorted instanceof Sorted.Not || order.target().isEmpty()) {
-            return answer(sorted);
-        }
-        var values = ((Sorted.Elements) sorted).values();
+        var order = new Order(request.from(0), true);
+        Function<List<Optional<Bytes>>, Answer> then =
+                order.target.isEmpty()
+                        ? Sorting::answer
+                        : values -> store(writing, request, order.target.get(), values);
+        return sorted(ReadContext.of(writing), request, order, then);
+    }
+
+    private static Answer store(
+            Writing writing, Request request, Bytes target, List<Optional<Bytes>> values) {
         var bytes = values.stream().flatMap(Optional::stream).mapToLong(Bytes::length).sum();
-        var target = order.target().get();
         return CopyLimit.copy(writing, bytes, () -> replace(writing, request, target, values));
     }
 
@@ -219,58 +210,51 @@ public final class Sorting {
                         Answer.number(values.size()));
     }
 
-    private sealed interface Sorted {
-
-        /// @param values empty for a key or field that does not exist
-        record Elements(List<Optional<Bytes>> values) implements Sorted {}
-
-        record Not(Answer why) implements Sorted {}
-    }
-
-    private static Answer answer(Sorted sorted) {
-        return switch (sorted) {
-            case Sorted.Not(var why) -> why;
-            case Sorted.Elements(var values) ->
-                    Answer.list(
-                            values,
-                            value -> value.<Answer>map(Answer.Bulk::new).orElse(Answer.NIL));
-        };
+    private static Answer answer(List<Optional<Bytes>> values) {
+        return Answer.list(values, value -> value.<Answer>map(Answer.Bulk::new).orElse(Answer.NIL));
     }
 
     /// An element, and the value that determines its place.
     private record Weighed(Bytes element, Optional<Bytes> text, double number) {}
 
-    private static Sorted sorted(ReadContext context, Request request, Asked.Order order) {
+    /// @param then makes the reply from the values, which are empty for missing keys and fields
+    private static Answer sorted(
+            ReadContext context,
+            Request request,
+            Order order,
+            Function<List<Optional<Bytes>>, Answer> then) {
+        if (order.error != null) {
+            return order.error;
+        }
         var found = elements(context, request);
         if (found.isEmpty()) {
-            return new Sorted.Not(Errors.WRONG_TYPE);
+            return Errors.WRONG_TYPE;
         }
         var elements = found.get();
         if (order.asTheyAre()) {
-            elements = order.descending() ? elements.reversed() : elements;
+            elements = order.descending ? elements.reversed() : elements;
         } else {
             var weighed = new ArrayList<Weighed>(elements.size());
             for (var element : elements) {
                 Charges.element();
                 var text =
-                        order.by().isPresent()
-                                ? follow(context, request.bucket(), order.by().get(), element)
+                        order.by.isPresent()
+                                ? follow(context, request.bucket(), order.by.get(), element)
                                 : Optional.of(element);
                 var number =
-                        order.alphabetic() || text.isEmpty()
+                        order.alphabetic || text.isEmpty()
                                 ? OptionalDouble.of(0)
                                 : number(text.get());
                 if (number.isEmpty()) {
-                    return new Sorted.Not(
-                            Answer.error("One or more scores can't be converted into double"));
+                    return Answer.error("One or more scores can't be converted into double");
                 }
                 weighed.add(new Weighed(element, text, number.getAsDouble()));
             }
-            var by = order.alphabetic() ? byText(order) : byNumber();
-            weighed.sort(order.descending() ? by.reversed() : by);
+            var by = order.alphabetic ? byText(order) : byNumber();
+            weighed.sort(order.descending ? by.reversed() : by);
             elements = weighed.stream().map(Weighed::element).toList();
         }
-        return new Sorted.Elements(values(context, request, order, limited(elements, order)));
+        return then.apply(values(context, request, order, limited(elements, order)));
     }
 
     private static Comparator<Weighed> byNumber() {
@@ -278,30 +262,30 @@ public final class Sorting {
     }
 
     /// Elements without a value come first.
-    private static Comparator<Weighed> byText(Asked.Order order) {
-        return order.by().isPresent()
+    private static Comparator<Weighed> byText(Order order) {
+        return order.by.isPresent()
                 ? Comparator.comparing(
                         each -> each.text().orElse(null),
                         Comparator.nullsFirst(Comparator.naturalOrder()))
                 : Comparator.comparing(Weighed::element);
     }
 
-    private static List<Bytes> limited(List<Bytes> elements, Asked.Order order) {
-        var from = (int) Math.clamp(order.offset(), 0, elements.size());
+    private static List<Bytes> limited(List<Bytes> elements, Order order) {
+        var from = (int) Math.clamp(order.offset, 0, elements.size());
         var size = (long) elements.size() - from;
-        var count = order.count() < 0 ? size : Math.min(order.count(), size);
+        var count = order.count < 0 ? size : Math.min(order.count, size);
         return elements.subList(from, from + (int) count);
     }
 
     private static List<Optional<Bytes>> values(
-            ReadContext context, Request request, Asked.Order order, List<Bytes> elements) {
-        Charges.report(Price.LIST, (long) elements.size() * Math.max(1, order.get().size()), 0);
-        if (order.get().isEmpty()) {
+            ReadContext context, Request request, Order order, List<Bytes> elements) {
+        Charges.report(Price.LIST, (long) elements.size() * Math.max(1, order.get.size()), 0);
+        if (order.get.isEmpty()) {
             return elements.stream().map(Optional::of).toList();
         }
         var values = new ArrayList<Optional<Bytes>>();
         for (var element : elements) {
-            for (var pattern : order.get()) {
+            for (var pattern : order.get) {
                 Charges.current().measure();
                 values.add(follow(context, request.bucket(), pattern, element));
             }

@@ -165,7 +165,7 @@ public final class Streams {
         var options = new OptionReader(request, 2);
         var makes = true;
         StreamToken token = null;
-        var trimming = new Trimming.Reader();
+        var trim = new Trimming();
         while (options.hasNext()) {
             if (options.skips("NOMKSTREAM", 0)) {
                 makes = false;
@@ -174,7 +174,7 @@ public final class Streams {
                     options.fail("syntax error, IDMP/IDMPAUTO specified multiple times");
                 }
                 token = read;
-            } else if (!trimming.reads(options)) {
+            } else if (!trim.reads(options)) {
                 break;
             }
         }
@@ -182,7 +182,7 @@ public final class Streams {
         if (token != null && asked instanceof Asked.Within) {
             options.fail("syntax error, IDMP/IDMPAUTO can be used only with auto-generated IDs");
         }
-        var trim = trimming.end(options, false);
+        trim.end(options, false);
         if (options.failure().isPresent()) {
             return options.failure().get();
         }
@@ -312,13 +312,13 @@ public final class Streams {
 
     private static Answer trim(Writing writing, Request request) {
         var options = new OptionReader(request, 2);
-        var trimming = new Trimming.Reader();
+        var trim = new Trimming();
         while (options.hasNext()) {
-            if (!trimming.reads(options)) {
+            if (!trim.reads(options)) {
                 options.fail(Errors.SYNTAX);
             }
         }
-        var trim = trimming.end(options, true);
+        trim.end(options, true);
         return options.unlessFailed(() ->
                 KIND.change(
                         writing,

@@ -11,15 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The limits of a stream, from the options of XADD and XTRIM.
-///
-/// @param length the maximum number of entries
-/// @param least the smallest id that stays, besides late entries: see [EntryStream#sparingLate]
-/// @param limit the maximum number of entries to remove at once
-/// @param step the number of removed entries is a multiple of this
-record Trimming(long length, StreamId least, long limit, int step, StreamReferences references) {
-
-    static final Trimming NONE = new Trimming(Long.MAX_VALUE, StreamId.ZERO, Long.MAX_VALUE, 1);
+/// The limits of a stream, from the options of one XADD or XTRIM.
+final class Trimming {
 
     /// With `~`, entries are removed in multiples of this, as in Redis, which removes whole nodes.
     private static final int NODE = 100;
@@ -27,13 +20,28 @@ record Trimming(long length, StreamId least, long limit, int step, StreamReferen
     /// The default of LIMIT with `~`.
     private static final long USUAL_LIMIT = 100L * NODE;
 
-    private Trimming(long length, StreamId least, long limit, int step) {
-        this(length, least, limit, step, StreamReferences.KEEPREF);
-    }
+    private static final String BOTH =
+            "syntax error, MAXLEN and MINID options at the same time are not compatible";
+
+    /// The maximum number of entries.
+    private long length = Long.MAX_VALUE;
+
+    /// The smallest id that stays, besides late entries: see [EntryStream#sparingLate].
+    private StreamId least = StreamId.ZERO;
+
+    /// The maximum number of entries to remove at once.
+    private long limit;
+
+    /// The number of removed entries is a multiple of this.
+    private int step = 1;
+
+    private boolean isSaid;
+    private boolean isLimited;
+    private @Nullable StreamReferences references;
 
     /// The operations that trim a stream. If the groups count, `step` only rounds the limit.
     List<StreamOperation> of(EntryStream stream) {
-        if (references == StreamReferences.KEEPREF) {
+        if (references == null || references == StreamReferences.KEEPREF) {
             var upTo = upTo(stream);
             return upTo.isEmpty() ? List.of() : List.of(new StreamOperation.Trim(upTo.get()));
         }
@@ -68,75 +76,58 @@ record Trimming(long length, StreamId least, long limit, int step, StreamReferen
         return gone <= 0 ? Optional.empty() : stream.upToAllBut(stream.size() - gone);
     }
 
-    /// Parses the options of one request.
-    static final class Reader {
+    // --- parsing
 
-        private static final String BOTH =
-                "syntax error, MAXLEN and MINID options at the same time are not compatible";
-
-        private Trimming said = NONE;
-        private boolean isSaid;
-        private boolean isApproximate;
-        private long limit;
-        private boolean isLimited;
-        private @Nullable StreamReferences references;
-
-        /// @return whether the next word was one of these options
-        boolean reads(OptionReader options) {
-            if (options.skips("MAXLEN", 1)) {
-                begin(options);
-                var length = options.nextInteger();
-                if (length < 0) {
-                    options.fail("The MAXLEN argument must be >= 0.");
-                }
-                said = new Trimming(length, StreamId.ZERO, Long.MAX_VALUE, 1);
-            } else if (options.skips("MINID", 1)) {
-                begin(options);
-                said = new Trimming(Long.MAX_VALUE, options.nextId(0), Long.MAX_VALUE, 1);
-            } else if (options.skips("LIMIT", 1)) {
-                limit = options.nextInteger();
-                isLimited = true;
-                if (limit < 0) {
-                    options.fail("The LIMIT argument must be >= 0.");
-                }
-            } else if (references == null) {
-                references = StreamReferences.read(options);
-                return references != null;
-            } else {
-                return false;
+    /// @return whether the next word was one of these options
+    boolean reads(OptionReader options) {
+        if (options.skips("MAXLEN", 1)) {
+            begin(options);
+            length = options.nextInteger();
+            if (length < 0) {
+                options.fail("The MAXLEN argument must be >= 0.");
             }
-            return true;
+        } else if (options.skips("MINID", 1)) {
+            begin(options);
+            least = options.nextId(0);
+        } else if (options.skips("LIMIT", 1)) {
+            limit = options.nextInteger();
+            isLimited = true;
+            if (limit < 0) {
+                options.fail("The LIMIT argument must be >= 0.");
+            }
+        } else if (references == null) {
+            references = StreamReferences.read(options);
+            return references != null;
+        } else {
+            return false;
         }
+        return true;
+    }
 
-        private void begin(OptionReader options) {
-            if (isSaid) {
-                options.fail(BOTH);
-            }
-            isSaid = true;
-            isApproximate = options.skips("~", 1);
-            if (!isApproximate) {
-                var _ = options.skips("=", 1);
-            }
+    private void begin(OptionReader options) {
+        if (isSaid) {
+            options.fail(BOTH);
         }
+        isSaid = true;
+        if (options.skips("~", 1)) {
+            step = NODE;
+        } else {
+            var _ = options.skips("=", 1);
+        }
+    }
 
-        /// @param mustTrim whether the request must contain a limit
-        Trimming end(OptionReader options, boolean mustTrim) {
-            if (limit > 0 && !isSaid) {
-                options.fail(
-                        "syntax error, LIMIT cannot be used without specifying a trimming strategy");
-            } else if (mustTrim && !isSaid) {
-                options.fail("syntax error, XTRIM must be called with a trimming strategy");
-            } else if (isLimited && !isApproximate) {
-                options.fail("syntax error, LIMIT cannot be used without the special ~ option");
-            }
-            var most =
-                    isApproximate && !isLimited ? USUAL_LIMIT : limit == 0 ? Long.MAX_VALUE : limit;
-            return new Trimming(
-                    said.length,
-                    said.least,
-                    most,
-                    isApproximate ? NODE : 1,
-                    references == null ? StreamReferences.KEEPREF : references);
+    /// @param mustTrim whether the request must contain a limit
+    void end(OptionReader options, boolean mustTrim) {
+        if (limit > 0 && !isSaid) {
+            options.fail(
+                    "syntax error, LIMIT cannot be used without specifying a trimming strategy");
+        } else if (mustTrim && !isSaid) {
+            options.fail("syntax error, XTRIM must be called with a trimming strategy");
+        } else if (isLimited && step != NODE) {
+            options.fail("syntax error, LIMIT cannot be used without the special ~ option");
+        }
+        if (limit == 0) {
+            limit = step == NODE && !isLimited ? USUAL_LIMIT : Long.MAX_VALUE;
         }
     }
 }

@@ -3,8 +3,6 @@ package io.minidote.doors.redis.data.zset;
 import static io.minidote.doors.redis.command.CommandGroup.GEO;
 
 import io.minidote.base.Bytes;
-import io.minidote.crdt.ScoredSet;
-import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.doors.redis.command.Command;
 import io.minidote.doors.redis.command.Command.Manner;
 import io.minidote.doors.redis.command.Errors;
@@ -14,17 +12,14 @@ import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.OptionReader;
-import io.minidote.doors.redis.data.zset.Area.Found;
 import io.minidote.doors.redis.data.zset.GeoScores.Place;
 import io.minidote.doors.redis.data.zset.GeoScores.Unit;
-import io.minidote.doors.redis.data.zset.GeoSearch.Asked;
 import io.minidote.doors.redis.data.zset.GeoSearch.Form;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.replica.Writing;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -212,11 +207,7 @@ public final class Geo {
     // --- members in an area
 
     private static Command.Reading searching(Form form) {
-        return SortedSets.KIND.looking((set, request) ->
-                switch (GeoSearch.read(request, form, set)) {
-                    case Asked.Wrong(var why) -> why;
-                    case Asked.Right(var search) -> answer(found(search, set), search);
-                });
+        return SortedSets.KIND.looking((set, request) -> new GeoSearch(request, form, set).show());
     }
 
     private static Command.Changing storing(Form form) {
@@ -224,71 +215,8 @@ public final class Geo {
         return (writing, request) ->
                 SortedSets.KIND
                         .find(ReadContext.of(writing), request.bucket(), request.word(source))
-                        .map(set ->
-                                switch (GeoSearch.read(request, form, set)) {
-                                    case Asked.Wrong(var why) -> why;
-                                    case Asked.Right(var search) ->
-                                            store(writing, request, search, found(search, set));
-                                })
+                        .map(set -> new GeoSearch(request, form, set).store(writing))
                         .orElse(Errors.WRONG_TYPE);
-    }
-
-    private static Answer store(
-            Writing writing, Request request, GeoSearch search, List<Found> found) {
-        if (search.target().isEmpty()) {
-            return answer(found, search);
-        }
-        var atTarget = request.with(List.of(request.word(0), search.target().get()));
-        return SortedSets.replace(writing, atTarget, scored(found, search));
-    }
-
-    private static List<Found> found(GeoSearch search, ScoredSet set) {
-        if (search.area().isEmpty()) {
-            return List.of();
-        }
-        var found =
-                search.area().get().members(set, search.any() ? search.count() : Long.MAX_VALUE);
-        var nearest = Comparator.comparingDouble(Found::distance);
-        var ordered =
-                switch (search.order()) {
-                    case ANY -> found.stream();
-                    case ASCENDING -> found.stream().sorted(nearest);
-                    case DESCENDING -> found.stream().sorted(nearest.reversed());
-                };
-        return ordered.limit(search.count()).toList();
-    }
-
-    private static List<Scored> scored(List<Found> found, GeoSearch search) {
-        return found.stream()
-                .map(each ->
-                        search.storesDistance()
-                                ? new Scored(
-                                        each.distance() / search.unit().metres,
-                                        each.member().member())
-                                : each.member())
-                .toList();
-    }
-
-    private static Answer answer(List<Found> found, GeoSearch search) {
-        return Answer.list(found, each -> answer(each, search));
-    }
-
-    private static Answer answer(Found found, GeoSearch search) {
-        var member = new Answer.Bulk(found.member().member());
-        if (!search.withAnything()) {
-            return member;
-        }
-        var words = new ArrayList<Answer>(List.of(member));
-        if (search.withDistance()) {
-            words.add(GeoScores.distance(found.distance(), search.unit()));
-        }
-        if (search.withHash()) {
-            words.add(Answer.number((long) found.member().score()));
-        }
-        if (search.withPlace()) {
-            words.add(GeoScores.answer(found.place()));
-        }
-        return new Answer.Many(words);
     }
 
     /// The source, and the key after the last STORE or STOREDIST.
@@ -311,8 +239,7 @@ public final class Geo {
         return (_, context, request) -> {
             var set = context.read(SortedSets.KIND.key(request, 1));
             return set.size() > Fact.Work.MANY
-                            && GeoSearch.read(request, form, set) instanceof Asked.Right(var search)
-                    ? search.area().orElseThrow().near(set, Fact.Work.MANY)
+                    ? new GeoSearch(request, form, set).near(Fact.Work.MANY)
                     : 0;
         };
     }

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /// The combinations of several sorted sets: ZINTER, ZUNION, ZDIFF and their variants. They accept
 /// sets too, whose members have the score 1.
@@ -136,39 +137,30 @@ final class SortedSetAlgebra {
         }
     }
 
-    /// The operation, and the use of its result.
-    private record Form(Rule rule, Use use) {}
-
+    /// The use of the result.
     private enum Use {
         SHOW,
         STORE,
         COUNT
     }
 
-    private sealed interface Asked {
-        record Result(Map<Bytes, Double> scores, Options options) implements Asked {}
-
-        record Not(Answer why) implements Asked {}
-    }
-
     static Answer show(Rule rule, ReadContext context, Request request) {
-        return switch (asked(new Form(rule, Use.SHOW), context, request, 1)) {
-            case Asked.Not(var why) -> why;
-            case Asked.Result(var scores, var options) ->
-                    SortedSets.answer(ranked(scores), options.withScores);
-        };
+        var options = new Options(rule, Use.SHOW);
+        return combine(
+                context,
+                request,
+                options,
+                scores -> SortedSets.answer(ranked(scores), options.withScores));
     }
 
     /// ZINTERCARD.
     static Answer count(ReadContext context, Request request) {
-        return switch (asked(new Form(Rule.INTER, Use.COUNT), context, request, 1)) {
-            case Asked.Not(var why) -> why;
-            case Asked.Result(var scores, var options) ->
-                    Answer.number(
-                            options.limit == 0
-                                    ? scores.size()
-                                    : Math.min(options.limit, scores.size()));
-        };
+        var options = new Options(Rule.INTER, Use.COUNT);
+        return combine(
+                context,
+                request,
+                options,
+                scores -> Answer.number(Math.min(options.limit, scores.size())));
     }
 
     static Answer store(Rule rule, Writing writing, Request request) {
@@ -181,42 +173,45 @@ final class SortedSetAlgebra {
     }
 
     private static Answer combineAndStore(Rule rule, Writing writing, Request request) {
-        return switch (asked(new Form(rule, Use.STORE), ReadContext.of(writing), request, 2)) {
-            case Asked.Not(var why) -> why;
-            case Asked.Result(var scores, _) ->
-                    SortedSets.replace(writing, request, listed(scores));
-        };
+        return combine(
+                ReadContext.of(writing),
+                request,
+                new Options(rule, Use.STORE),
+                scores -> SortedSets.replace(writing, request, listed(scores)));
     }
 
-    /// @param at the index of the number of keys; the keys follow it
-    private static Asked asked(Form form, ReadContext context, Request request, int at) {
+    /// Reads the keys and options of a request, and combines the sets.
+    ///
+    /// @param then makes the reply from the scores
+    private static Answer combine(
+            ReadContext context,
+            Request request,
+            Options options,
+            Function<Map<Bytes, Double>, Answer> then) {
+        var at = options.use == Use.STORE ? 2 : 1; // the number of keys, which the keys follow
         var keys = request.word(at).integer();
         if (keys.isEmpty()) {
-            return new Asked.Not(Errors.NOT_AN_INTEGER);
+            return Errors.NOT_AN_INTEGER;
         }
         if (keys.getAsLong() < 1) {
-            return new Asked.Not(
-                    Answer.error(
-                            "at least 1 input key is needed for '%s' command"
-                                    .formatted(request.keyword(0).toLowerCase(Locale.ROOT))));
+            return Answer.error(
+                    "at least 1 input key is needed for '%s' command"
+                            .formatted(request.keyword(0).toLowerCase(Locale.ROOT)));
         }
         if (keys.getAsLong() > request.size() - at - 1) {
-            return new Asked.Not(Errors.SYNTAX);
+            return Errors.SYNTAX;
         }
         var count = (int) keys.getAsLong();
         var sets = new ArrayList<Operand>(count);
         for (var key : request.from(at + 1).subList(0, count)) {
             var set = operand(context, request.bucket(), key);
             if (set.isEmpty()) {
-                return new Asked.Not(Errors.WRONG_TYPE);
+                return Errors.WRONG_TYPE;
             }
             sets.add(set.get());
         }
-        var options = new Options(form, count);
-        var wrong = options.read(request, at + 1 + count);
-        return wrong.isPresent()
-                ? new Asked.Not(wrong.get())
-                : new Asked.Result(combined(form.rule(), options.weighted(sets), options), options);
+        return options.read(new OptionReader(request, at + 1 + count), count)
+                .orElseGet(() -> then.apply(combined(options.weighted(sets), options)));
     }
 
     private static Optional<Operand> operand(ReadContext context, Bytes bucket, Bytes key) {
@@ -229,17 +224,18 @@ final class SortedSetAlgebra {
     /// The options after the keys.
     private static final class Options {
 
-        private final Form form;
-        private final List<Double> weights;
+        private final Rule rule;
+        private final Use use;
+        private final List<Double> weights = new ArrayList<>();
         private Aggregate aggregate = Aggregate.SUM;
         private boolean withScores;
 
-        /// Maximum result of a count; 0 for no limit.
-        private long limit;
+        /// Maximum result of a count.
+        private long limit = Long.MAX_VALUE;
 
-        Options(Form form, int sets) {
-            this.form = form;
-            weights = new ArrayList<>(Collections.nCopies(sets, 1.0));
+        Options(Rule rule, Use use) {
+            this.rule = rule;
+            this.use = use;
         }
 
         List<Weighted> weighted(List<Operand> sets) {
@@ -251,10 +247,10 @@ final class SortedSetAlgebra {
             return weighted;
         }
 
-        /// Parses the options from a word on. Returns an error, or nothing if they are valid.
-        Optional<Answer> read(Request request, int from) {
-            var combines = form.rule() != Rule.DIFF && form.use() != Use.COUNT;
-            var words = new OptionReader(request, from);
+        /// Returns an error, or nothing if the options are valid.
+        Optional<Answer> read(OptionReader words, int sets) {
+            var combines = rule != Rule.DIFF && use != Use.COUNT;
+            weights.addAll(Collections.nCopies(sets, 1.0));
             while (words.hasNext()) {
                 var option = words.nextKeyword();
                 if (option.equals("WEIGHTS") && combines && words.left() >= weights.size()) {
@@ -263,10 +259,11 @@ final class SortedSetAlgebra {
                     OptionReader.named(Aggregate.values(), words.nextKeyword())
                             .ifPresentOrElse(
                                     known -> aggregate = known, () -> words.fail(Errors.SYNTAX));
-                } else if (option.equals("WITHSCORES") && form.use() == Use.SHOW) {
+                } else if (option.equals("WITHSCORES") && use == Use.SHOW) {
                     withScores = true;
-                } else if (option.equals("LIMIT") && form.use() == Use.COUNT && words.hasNext()) {
-                    limit = words.nextNatural("LIMIT can't be negative");
+                } else if (option.equals("LIMIT") && use == Use.COUNT && words.hasNext()) {
+                    var most = words.nextNatural("LIMIT can't be negative");
+                    limit = most == 0 ? Long.MAX_VALUE : most;
                 } else {
                     words.fail(Errors.SYNTAX);
                 }
@@ -300,26 +297,26 @@ final class SortedSetAlgebra {
     /// floating-point numbers depends on the order.
     ///
     /// @param sets at least one
-    private static Map<Bytes, Double> combined(Rule rule, List<Weighted> sets, Options options) {
+    private static Map<Bytes, Double> combined(List<Weighted> sets, Options options) {
         var bySize =
                 sets.stream()
                         .sorted(Comparator.comparingInt(weighted -> weighted.set().size()))
                         .toList();
-        return switch (rule) {
+        return switch (options.rule) {
             case INTER -> inter(bySize, options.aggregate, options.limit);
             case UNION -> union(bySize, options.aggregate);
             case DIFF -> diff(sets);
         };
     }
 
-    /// @param limit the number of members that is enough; 0 for all
+    /// @param limit the number of members that is enough
     private static Map<Bytes, Double> inter(List<Weighted> sets, Aggregate aggregate, long limit) {
         var scores = new HashMap<Bytes, Double>();
         var rest = sets.subList(1, sets.size());
         sets.getFirst()
                 .set()
                 .forEach(
-                        () -> limit > 0 && scores.size() >= limit,
+                        () -> scores.size() >= limit,
                         scored -> {
                             var score = sets.getFirst().first(scored.score());
                             for (var other : rest) {
