@@ -34,6 +34,12 @@ final class Buffer {
         }
     }
 
+    /// The result, which counts for the memory of a run.
+    LuaString finish(LuaRun run) {
+        run.allocate(40L + size);
+        return LuaString.owning(toByteArray());
+    }
+
     byte[] toByteArray() {
         return Arrays.copyOf(bytes, size);
     }

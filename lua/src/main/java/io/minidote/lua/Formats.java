@@ -1,6 +1,7 @@
 package io.minidote.lua;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 
 /// `string.format`, as C prints.
 final class Formats {
@@ -11,14 +12,18 @@ final class Formats {
     private Formats() {}
 
     /// @param precision -1 where none was given
-    private record Directive(
-            boolean left,
-            boolean plus,
-            boolean space,
-            boolean alternate,
-            boolean zero,
-            int width,
-            int precision) {
+    private record Directive(String flags, int width, int precision) {
+
+        boolean has(char flag) {
+            return flags.indexOf(flag) >= 0;
+        }
+
+        /// Fills digits up to the precision; with a precision of 0, a zero has none.
+        String precise(String digits) {
+            return precision == 0 && digits.equals("0")
+                    ? ""
+                    : "0".repeat(Math.max(0, precision - digits.length())) + digits;
+        }
 
         /// Fills up to the width; zeros go between a sign and the digits.
         String pad(String text, boolean zeros) {
@@ -26,10 +31,10 @@ final class Formats {
             if (missing <= 0) {
                 return text;
             }
-            if (left) {
+            if (has('-')) {
                 return text + " ".repeat(missing);
             }
-            if (!zeros || !zero) {
+            if (!zeros || !has('0')) {
                 return " ".repeat(missing) + text;
             }
             var digits = 0;
@@ -43,7 +48,9 @@ final class Formats {
         }
 
         String signed(String text) {
-            return text.startsWith("-") ? text : plus ? "+" + text : space ? " " + text : text;
+            return text.startsWith("-")
+                    ? text
+                    : has('+') ? "+" + text : has(' ') ? " " + text : text;
         }
     }
 
@@ -82,15 +89,7 @@ final class Formats {
             if (at < format.length() && Numbers.isDigit(format.at(at))) {
                 throw arguments.error("invalid format (width or precision too long)");
             }
-            var directive =
-                    new Directive(
-                            flags.indexOf('-') >= 0,
-                            flags.indexOf('+') >= 0,
-                            flags.indexOf(' ') >= 0,
-                            flags.indexOf('#') >= 0,
-                            flags.indexOf('0') >= 0,
-                            width,
-                            precision);
+            var directive = new Directive(flags, width, precision);
             var conversion = at < format.length() ? format.at(at) : 0;
             if (++argument > arguments.count()) {
                 throw arguments.bad(argument, "no value");
@@ -98,8 +97,7 @@ final class Formats {
             result.writeBytes(convert(arguments, argument, directive, conversion));
             arguments.run.build(result.size());
         }
-        arguments.run.allocate(40 + result.size());
-        return LuaString.owning(result.toByteArray());
+        return result.finish(arguments.run);
     }
 
     private static int digits(LuaString format, int at) {
@@ -119,45 +117,39 @@ final class Formats {
     private static byte[] convert(
             Arguments arguments, int argument, Directive directive, int conversion) {
         return switch (conversion) {
-            case 'c' -> {
-                var character = (char) (Numbers.toInt(arguments.number(argument)) & 0xff);
-                var text = directive.pad(String.valueOf(character), false);
-                // As C's: the text ends at a byte 0.
-                yield latin(character == 0 ? "" : text);
-            }
-            case 'd', 'i' -> {
-                var text = Long.toString(Numbers.toLong(arguments.number(argument)));
-                yield latin(integer(directive, text, true));
-            }
-            case 'o' -> {
-                var text = Long.toOctalString(unsigned(arguments, argument));
-                yield latin(
-                        integer(
-                                directive,
-                                directive.alternate() && !text.equals("0") ? "0" + text : text,
-                                false));
-            }
-            case 'u' ->
-                    latin(
-                            integer(
-                                    directive,
-                                    Long.toUnsignedString(unsigned(arguments, argument)),
-                                    false));
-            case 'x' -> latin(hexadecimal(arguments, argument, directive));
-            case 'X' ->
-                    latin(
-                            hexadecimal(arguments, argument, directive)
-                                    .toUpperCase(java.util.Locale.ROOT));
-            case 'e', 'f', 'g' -> latin(real(directive, conversion, arguments.number(argument)));
-            case 'E', 'G' ->
-                    latin(
-                            real(directive, conversion | 0x20, arguments.number(argument))
-                                    .toUpperCase(java.util.Locale.ROOT));
             case 'q' -> quoted(arguments.string(argument));
             case 's' -> string(arguments.string(argument), directive);
+            case 'c', 'd', 'i', 'o', 'u', 'x', 'e', 'f', 'g' ->
+                    latin(numeric(directive, conversion, arguments.number(argument)));
+            case 'X', 'E', 'G' ->
+                    latin(
+                            numeric(directive, conversion | 0x20, arguments.number(argument))
+                                    .toUpperCase(Locale.ROOT));
             default ->
                     throw arguments.error(
                             "invalid option '%%%c' to 'format'".formatted((char) conversion));
+        };
+    }
+
+    private static String numeric(Directive directive, int conversion, double number) {
+        return switch (conversion) {
+            case 'c' -> {
+                var character = (char) (Numbers.toInt(number) & 0xff);
+                // As C's: the text ends at a byte 0.
+                yield character == 0 ? "" : directive.pad(String.valueOf(character), false);
+            }
+            case 'd', 'i' -> integer(directive, Long.toString(Numbers.toLong(number)), true);
+            case 'o' -> {
+                var text = Long.toOctalString(Numbers.toUnsigned(number));
+                yield integer(
+                        directive,
+                        directive.has('#') && !text.equals("0") ? "0" + text : text,
+                        false);
+            }
+            case 'u' ->
+                    integer(directive, Long.toUnsignedString(Numbers.toUnsigned(number)), false);
+            case 'x' -> hexadecimal(directive, Numbers.toUnsigned(number));
+            default -> real(directive, conversion, number);
         };
     }
 
@@ -165,30 +157,18 @@ final class Formats {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static long unsigned(Arguments arguments, int argument) {
-        return Numbers.toUnsigned(arguments.number(argument));
-    }
-
     private static String integer(Directive directive, String text, boolean signed) {
-        var negative = text.startsWith("-");
-        var digits = negative ? text.substring(1) : text;
-        if (directive.precision() == 0 && digits.equals("0")) {
-            digits = "";
-        }
-        digits = "0".repeat(Math.max(0, directive.precision() - digits.length())) + digits;
-        var whole = negative ? "-" + digits : digits;
+        var whole =
+                text.startsWith("-")
+                        ? "-" + directive.precise(text.substring(1))
+                        : directive.precise(text);
         return directive.pad(signed ? directive.signed(whole) : whole, directive.precision() < 0);
     }
 
-    private static String hexadecimal(Arguments arguments, int argument, Directive directive) {
-        var number = unsigned(arguments, argument);
-        var text = Long.toHexString(number);
-        var digits =
-                directive.precision() == 0 && number == 0
-                        ? ""
-                        : "0".repeat(Math.max(0, directive.precision() - text.length())) + text;
+    private static String hexadecimal(Directive directive, long number) {
+        var digits = directive.precise(Long.toHexString(number));
         return directive.pad(
-                directive.alternate() && number != 0 ? "0x" + digits : digits,
+                directive.has('#') && number != 0 ? "0x" + digits : digits,
                 directive.precision() < 0);
     }
 
@@ -196,12 +176,11 @@ final class Formats {
         var digits = directive.precision() < 0 ? 6 : directive.precision();
         var text =
                 switch (conversion) {
-                    case 'e' -> Numbers.scientific(number, digits, directive.alternate());
-                    case 'f' -> Numbers.fixed(number, digits, directive.alternate());
-                    default -> Numbers.general(number, digits, directive.alternate());
+                    case 'e' -> Numbers.scientific(number, digits, directive.has('#'));
+                    case 'f' -> Numbers.fixed(number, digits, directive.has('#'));
+                    default -> Numbers.general(number, digits, directive.has('#'));
                 };
-        return directive.pad(
-                directive.signed(text), !Double.isNaN(number) && !Double.isInfinite(number));
+        return directive.pad(directive.signed(text), Double.isFinite(number));
     }
 
     private static byte[] string(LuaString text, Directive directive) {

@@ -84,11 +84,8 @@ final class JsonReader {
         enter();
         var table = new LuaTable();
         next();
-        if (kind == Kind.T_OBJ_END) {
-            depth--;
-            return table;
-        }
-        while (true) {
+        var hasMore = kind != Kind.T_OBJ_END;
+        while (hasMore) {
             if (kind != Kind.T_STRING) {
                 throw unexpected("object key string");
             }
@@ -100,15 +97,10 @@ final class JsonReader {
             next();
             run.allocate(32);
             table.set(key, value());
-            next();
-            if (kind == Kind.T_OBJ_END) {
-                depth--;
-                return table;
-            } else if (kind != Kind.T_COMMA) {
-                throw unexpected("comma or object end");
-            }
-            next();
+            hasMore = continues(Kind.T_OBJ_END, "comma or object end");
         }
+        depth--;
+        return table;
     }
 
     private LuaTable array() {
@@ -118,22 +110,27 @@ final class JsonReader {
             table.metatable(JsonLibrary.ARRAY_MARK);
         }
         next();
-        if (kind == Kind.T_ARR_END) {
-            depth--;
-            return table;
-        }
-        for (var index = 1; ; index++) {
+        var hasMore = kind != Kind.T_ARR_END;
+        for (var index = 1; hasMore; index++) {
             run.allocate(24);
             table.set(index, value());
-            next();
-            if (kind == Kind.T_ARR_END) {
-                depth--;
-                return table;
-            } else if (kind != Kind.T_COMMA) {
-                throw unexpected("comma or array end");
-            }
-            next();
+            hasMore = continues(Kind.T_ARR_END, "comma or array end");
         }
+        depth--;
+        return table;
+    }
+
+    /// Reads the comma or the end behind an element.
+    private boolean continues(Kind end, String expected) {
+        next();
+        if (kind == end) {
+            return false;
+        }
+        if (kind != Kind.T_COMMA) {
+            throw unexpected(expected);
+        }
+        next();
+        return true;
     }
 
     // --- tokens

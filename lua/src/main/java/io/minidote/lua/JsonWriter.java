@@ -18,8 +18,7 @@ final class JsonWriter {
 
     LuaString write(Object value) {
         add(value);
-        run.allocate(40 + out.size());
-        return LuaString.owning(out.toByteArray());
+        return out.finish(run);
     }
 
     private void text(String text) {
@@ -44,21 +43,13 @@ final class JsonWriter {
     }
 
     private void number(double number) {
-        if (Double.isNaN(number) || Double.isInfinite(number)) {
-            switch (options.encodeInvalid) {
-                case OFF -> throw failure(number, "must not be NaN or Inf");
-                case NULL -> {
-                    text("null");
-                    return;
-                }
-                case ON -> {}
-            }
-            if (Double.isNaN(number)) {
-                text("nan");
-                return;
-            }
+        if (Double.isFinite(number) || options.encodeInvalid == JsonOptions.Invalid.ON) {
+            text(Double.isNaN(number) ? "nan" : Numbers.general(number, options.precision, false));
+        } else if (options.encodeInvalid == JsonOptions.Invalid.NULL) {
+            text("null");
+        } else {
+            throw failure(number, "must not be NaN or Inf");
         }
-        text(Numbers.general(number, options.precision, false));
     }
 
     private void string(LuaString string) {

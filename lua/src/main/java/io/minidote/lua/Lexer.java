@@ -1,7 +1,9 @@
 package io.minidote.lua;
 
+import java.util.EnumSet;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 
 /// Splits a script into tokens, one ahead of the parser.
 final class Lexer {
@@ -71,7 +73,9 @@ final class Lexer {
     /// @param value the string or number it stands for, else the text as written
     record Token(Kind kind, LuaString text, Object value, int line) {}
 
-    private static final Map<String, Kind> KEYWORDS = keywords();
+    private static final Map<String, Kind> KEYWORDS =
+            EnumSet.range(Kind.AND, Kind.WHILE).stream()
+                    .collect(Collectors.toUnmodifiableMap(kind -> kind.text, kind -> kind));
 
     private static final int END_OF_TEXT = -1;
 
@@ -104,16 +108,6 @@ final class Lexer {
         ahead = token;
     }
 
-    private static Map<String, Kind> keywords() {
-        var keywords = new java.util.HashMap<String, Kind>(); // never iterated
-        for (var kind : Kind.values()) {
-            if (kind.ordinal() >= Kind.AND.ordinal() && kind.ordinal() <= Kind.WHILE.ordinal()) {
-                keywords.put(kind.text, kind);
-            }
-        }
-        return keywords;
-    }
-
     /// The approximate memory of the tree for the tokens so far.
     long weight() {
         return at + 48L * tokens;
@@ -139,17 +133,12 @@ final class Lexer {
     // --- errors
 
     LuaError error(String message) {
-        return error(message, token);
+        var near = token.kind() == Kind.END ? Kind.END.text : token.text().toString();
+        return error(hasAhead ? token.line() : line, message, near);
     }
 
-    private LuaError error(String message, Token near) {
-        return LuaError.of(
-                "%s:%d: %s near '%s'"
-                        .formatted(
-                                chunk,
-                                hasAhead && near == token ? near.line() : line,
-                                message,
-                                near.kind() == Kind.END ? Kind.END.text : near.text()));
+    private LuaError error(int inLine, String message, String near) {
+        return LuaError.of("%s:%d: %s near '%s'".formatted(chunk, inLine, message, near));
     }
 
     LuaError plainError(String message) {
@@ -157,25 +146,17 @@ final class Lexer {
     }
 
     private LuaError errorAt(String message, int from) {
-        return LuaError.of(
-                "%s:%d: %s near '%s'"
-                        .formatted(chunk, line, message, LuaString.copyOf(source, from, at)));
+        return error(line, message, LuaString.copyOf(source, from, at).toString());
     }
 
     /// An error in a string, with what has been read of it.
     private LuaError errorIn(String message, int quote, Buffer text) {
-        return LuaError.of(
-                "%s:%d: %s near '%c%s'"
-                        .formatted(
-                                chunk,
-                                line,
-                                message,
-                                (char) quote,
-                                LuaString.owning(text.toByteArray())));
+        return error(
+                line, message, Character.toString(quote) + LuaString.owning(text.toByteArray()));
     }
 
     private LuaError errorAtEnd(String message) {
-        return LuaError.of("%s:%d: %s near '<eof>'".formatted(chunk, line, message));
+        return error(line, message, Kind.END.text);
     }
 
     // --- reading
@@ -194,64 +175,18 @@ final class Lexer {
     }
 
     private Token read() {
-        while (true) {
-            var character = peek();
-            switch (character) {
-                case END_OF_TEXT:
-                    return new Token(Kind.END, LuaString.EMPTY, Nil.NIL, line);
-                case '\n', '\r':
-                    newLine();
-                    continue;
-                case ' ', '\t', '\f', 0x0b:
-                    at++;
-                    continue;
-                case '-':
-                    if (peek(1) != '-') {
-                        return symbol(Kind.MINUS, 1);
-                    }
-                    skipComment();
-                    continue;
-                case '[':
-                    var level = bracketLevel();
-                    if (level >= 0) {
-                        return longString(level, false);
-                    } else if (level == -1) {
-                        return symbol(Kind.OPEN_BRACKET, 1);
-                    }
-                    var start = at;
-                    at += -level - 1;
-                    throw errorAt("invalid long string delimiter", start);
-                case '=':
-                    return peek(1) == '=' ? symbol(Kind.EQUAL, 2) : symbol(Kind.ASSIGN, 1);
-                case '<':
-                    return peek(1) == '=' ? symbol(Kind.AT_MOST, 2) : symbol(Kind.LESS, 1);
-                case '>':
-                    return peek(1) == '=' ? symbol(Kind.AT_LEAST, 2) : symbol(Kind.GREATER, 1);
-                case '~':
-                    if (peek(1) == '=') {
-                        return symbol(Kind.NOT_EQUAL, 2);
-                    }
-                    return other();
-                case '"', '\'':
-                    return string(character);
-                case '.':
-                    if (Numbers.isDigit(peek(1))) {
-                        return number();
-                    } else if (peek(1) != '.') {
-                        return symbol(Kind.DOT, 1);
-                    }
-                    return peek(2) == '.' ? symbol(Kind.DOTS, 3) : symbol(Kind.CONCAT, 2);
-                default:
-                    if (Numbers.isDigit(character)) {
-                        return number();
-                    }
-                    return isLetter(character) ? name() : single(character);
-            }
-        }
-    }
-
-    private Token single(int character) {
+        skipBlanks();
+        var character = peek();
         return switch (character) {
+            case END_OF_TEXT -> new Token(Kind.END, LuaString.EMPTY, Nil.NIL, line);
+            case '"', '\'' -> string(character);
+            case '[' -> bracket();
+            case '.' -> Numbers.isDigit(peek(1)) ? number() : dots();
+            case '=' -> peek(1) == '=' ? symbol(Kind.EQUAL, 2) : symbol(Kind.ASSIGN, 1);
+            case '<' -> peek(1) == '=' ? symbol(Kind.AT_MOST, 2) : symbol(Kind.LESS, 1);
+            case '>' -> peek(1) == '=' ? symbol(Kind.AT_LEAST, 2) : symbol(Kind.GREATER, 1);
+            case '~' -> peek(1) == '=' ? symbol(Kind.NOT_EQUAL, 2) : other();
+            case '-' -> symbol(Kind.MINUS, 1);
             case '+' -> symbol(Kind.PLUS, 1);
             case '*' -> symbol(Kind.TIMES, 1);
             case '/' -> symbol(Kind.DIVIDE, 1);
@@ -266,8 +201,28 @@ final class Lexer {
             case ';' -> symbol(Kind.SEMICOLON, 1);
             case ':' -> symbol(Kind.COLON, 1);
             case ',' -> symbol(Kind.COMMA, 1);
-            default -> other();
+            default ->
+                    Numbers.isDigit(character) ? number() : isLetter(character) ? name() : other();
         };
+    }
+
+    private Token dots() {
+        if (peek(1) != '.') {
+            return symbol(Kind.DOT, 1);
+        }
+        return peek(2) == '.' ? symbol(Kind.DOTS, 3) : symbol(Kind.CONCAT, 2);
+    }
+
+    private Token bracket() {
+        if (opensLongString()) {
+            return longString("unfinished long string");
+        }
+        if (signs() == 0) {
+            return symbol(Kind.OPEN_BRACKET, 1);
+        }
+        var start = at;
+        at += 1 + signs();
+        throw errorAt("invalid long string delimiter", start);
     }
 
     private Token other() {
@@ -317,82 +272,82 @@ final class Lexer {
 
     private void newLine() {
         var first = source[at++];
-        if (at < source.length
-                && (source[at] == '\n' || source[at] == '\r')
-                && source[at] != first) {
+        if (isLineEnd() && peek() != first) {
             at++;
         }
         line++;
     }
 
+    private boolean isLineEnd() {
+        return peek() == '\n' || peek() == '\r';
+    }
+
     private void skipLine() {
-        while (peek() != '\n' && peek() != '\r' && peek() != END_OF_TEXT) {
+        while (!isLineEnd() && peek() != END_OF_TEXT) {
             at++;
+        }
+    }
+
+    /// Skips spaces and comments.
+    private void skipBlanks() {
+        while (Numbers.isSpace(peek()) || peek() == '-' && peek(1) == '-') {
+            if (peek() == '-') {
+                skipComment();
+            } else if (isLineEnd()) {
+                newLine();
+            } else {
+                at++;
+            }
         }
     }
 
     private void skipComment() {
         at += 2;
-        if (peek() == '[') {
-            var level = bracketLevel();
-            if (level >= 0) {
-                var _ = longString(level, true);
-                return;
-            }
+        if (opensLongString()) {
+            var _ = longString("unfinished long comment");
+        } else {
+            skipLine();
         }
-        skipLine();
     }
 
-    /// Of `[==[` the number of signs; -1 for a lone bracket; below that where no second one follows
-    /// the signs, which are then -2 - n.
-    private int bracketLevel() {
+    /// The number of signs behind the bracket of `[==[` or `]==]`.
+    private int signs() {
         var signs = 0;
         while (peek(1 + signs) == '=') {
             signs++;
         }
-        return peek(1 + signs) == '[' ? signs : signs == 0 ? -1 : -2 - signs;
+        return signs;
     }
 
-    private Token longString(int level, boolean comment) {
-        var began = at;
-        var firstLine = line;
+    private boolean opensLongString() {
+        return peek() == '[' && peek(1 + signs()) == '[';
+    }
+
+    /// @param unfinished the error if it has no end
+    private Token longString(String unfinished) {
+        var start = at;
+        var level = signs();
         at += 2 + level;
-        if (peek() == '\n' || peek() == '\r') {
+        if (isLineEnd()) {
             newLine();
         }
         var text = new Buffer();
-        while (true) {
+        while (!closes(level)) {
             switch (peek()) {
-                case END_OF_TEXT ->
-                        throw errorAtEnd(
-                                comment ? "unfinished long comment" : "unfinished long string");
+                case END_OF_TEXT -> throw errorAtEnd(unfinished);
                 case '\n', '\r' -> {
                     newLine();
                     text.write('\n');
                 }
-                case ']' -> {
-                    if (closes(level)) {
-                        at += 2 + level;
-                        return new Token(
-                                Kind.STRING,
-                                LuaString.copyOf(source, began, at),
-                                LuaString.owning(text.toByteArray()),
-                                comment ? firstLine : line);
-                    }
-                    text.write(source[at++]);
-                }
                 default -> text.write(source[at++]);
             }
         }
+        at += 2 + level;
+        return stringToken(start, text);
     }
 
     private boolean closes(int level) {
-        for (var sign = 1; sign <= level; sign++) {
-            if (peek(sign) != '=') {
-                return false;
-            }
-        }
-        return peek(level + 1) == ']';
+        return peek() == ']' && signs() == level && peek(1 + level) == ']';
     }
 
     private Token string(int quote) {
@@ -410,47 +365,42 @@ final class Lexer {
             }
         }
         at++;
-        return new Token(
-                Kind.STRING,
-                LuaString.copyOf(source, start, at),
-                LuaString.owning(text.toByteArray()),
-                line);
+        return stringToken(start, text);
+    }
+
+    private Token stringToken(int start, Buffer text) {
+        var written = LuaString.copyOf(source, start, at);
+        return new Token(Kind.STRING, written, LuaString.owning(text.toByteArray()), line);
     }
 
     private void escape(Buffer text, int quote) {
-        var character = peek();
-        switch (character) {
-            case 'a' -> text.write(7);
-            case 'b' -> text.write('\b');
-            case 'f' -> text.write('\f');
-            case 'n' -> text.write('\n');
-            case 'r' -> text.write('\r');
-            case 't' -> text.write('\t');
-            case 'v' -> text.write(0x0b);
-            case '\n', '\r' -> {
-                newLine();
-                text.write('\n');
-                return;
+        if (isLineEnd()) {
+            newLine();
+            text.write('\n');
+        } else if (Numbers.isDigit(peek())) {
+            var code = 0;
+            for (var digits = 0; digits < 3 && Numbers.isDigit(peek()); digits++) {
+                code = 10 * code + source[at++] - '0';
             }
-            case END_OF_TEXT -> {
-                return;
+            if (code > 255) {
+                throw errorIn("escape sequence too large", quote, text);
             }
-            default -> {
-                if (!Numbers.isDigit(character)) {
-                    text.write(character);
-                    break;
-                }
-                var code = 0;
-                for (var digits = 0; digits < 3 && Numbers.isDigit(peek()); digits++) {
-                    code = 10 * code + source[at++] - '0';
-                }
-                if (code > 255) {
-                    throw errorIn("escape sequence too large", quote, text);
-                }
-                text.write(code);
-                return;
-            }
+            text.write(code);
+        } else if (peek() != END_OF_TEXT) {
+            text.write(escaped(source[at++]));
         }
-        at++;
+    }
+
+    private static int escaped(int character) {
+        return switch (character) {
+            case 'a' -> 7;
+            case 'b' -> '\b';
+            case 'f' -> '\f';
+            case 'n' -> '\n';
+            case 'r' -> '\r';
+            case 't' -> '\t';
+            case 'v' -> 0x0b;
+            default -> character;
+        };
     }
 }

@@ -101,27 +101,19 @@ final class MathLibrary {
 
     private static Object random(Arguments arguments) {
         var random = arguments.run.random.next();
-        switch (arguments.count()) {
-            case 0 -> {
-                return random;
-            }
-            case 1 -> {
-                var upTo = arguments.small(1);
-                if (upTo < 1) {
-                    throw arguments.bad(1, "interval is empty");
-                }
-                return Math.floor(random * upTo) + 1;
-            }
-            case 2 -> {
-                var from = arguments.small(1);
-                var upTo = arguments.small(2);
-                if (from > upTo) {
-                    throw arguments.bad(2, "interval is empty");
-                }
-                return Math.floor(random * ((double) upTo - from + 1)) + from;
-            }
-            default -> throw arguments.error("wrong number of arguments");
+        var count = arguments.count();
+        if (count == 0) {
+            return random;
         }
+        if (count > 2) {
+            throw arguments.error("wrong number of arguments");
+        }
+        var from = count == 1 ? 1 : arguments.small(1);
+        var upTo = arguments.small(count);
+        if (from > upTo) {
+            throw arguments.bad(count, "interval is empty");
+        }
+        return Math.floor(random * ((double) upTo - from + 1)) + from;
     }
 
     private static Object seed(Arguments arguments) {

@@ -1,6 +1,5 @@
 package io.minidote.lua;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -33,8 +32,7 @@ final class MessagePackLibrary {
         for (var value : arguments.all()) {
             write(arguments.run, value, 0, out);
         }
-        arguments.run.allocate(40 + out.size());
-        return LuaString.owning(out.toByteArray());
+        return out.finish(arguments.run);
     }
 
     private static void write(LuaRun run, Object value, int depth, Buffer out) {
@@ -209,8 +207,7 @@ final class MessagePackLibrary {
         }
 
         private long unsigned(int bytes) {
-            var number = signed(bytes);
-            return bytes == 8 ? number : number & (1L << 8 * bytes) - 1;
+            return signed(bytes) & (1L << 8 * bytes) - 1;
         }
 
         private LuaString string(long length) {
@@ -257,9 +254,7 @@ final class MessagePackLibrary {
                 case 0xcd -> (double) unsigned(2);
                 case 0xce -> (double) unsigned(4);
                 case 0xcf -> {
-                    need(8);
-                    var number = ByteBuffer.wrap(text.array(), at, 8).getLong();
-                    at += 8;
+                    var number = signed(8);
                     yield number >= 0 ? (double) number : (number >>> 1 | number & 1) * 2.0;
                 }
                 case 0xd0 -> (double) signed(1);

@@ -246,11 +246,9 @@ final class Operators {
 
     // --- strings
 
-    /// [Signal#NEXT] where the values cannot be joined.
+    /// Joins values that are not both strings or numbers; [Signal#NEXT] where no metatable does.
     static Object concatenate(LuaRun run, Object a, Object b) {
-        return LuaValues.isText(a) && LuaValues.isText(b)
-                ? join(run, new Object[] {a, b}, 0, 2)
-                : binary(run, CONCATENATE, a, b);
+        return binary(run, CONCATENATE, a, b);
     }
 
     /// Joins strings and numbers.

@@ -70,6 +70,48 @@ final class Pattern {
         return all;
     }
 
+    /// Writes what `string.gsub` puts in place of the latest match.
+    void addReplacement(Object replacement, int start, int end, Buffer result) {
+        var value =
+                switch (replacement) {
+                    case LuaTable table -> Operators.index(run, table, capture(0, start, end));
+                    case LuaFunction function ->
+                            Results.first(run.call(function, allCaptures(start, end)));
+                    default -> {
+                        addTemplate(LuaValues.text(replacement), start, end, result);
+                        yield LuaString.EMPTY;
+                    }
+                };
+        if (!LuaValues.isTrue(value)) {
+            result.write(text.array(), start, end - start);
+        } else if (LuaValues.isText(value)) {
+            result.writeBytes(LuaValues.text(value).array());
+        } else {
+            throw run.error("invalid replacement value (a %s)".formatted(LuaValues.type(value)));
+        }
+    }
+
+    private void addTemplate(LuaString template, int start, int end, Buffer result) {
+        for (var at = 0; at < template.length(); at++) {
+            var character = template.at(at);
+            if (character != '%') {
+                result.write(character);
+                continue;
+            }
+            at++;
+            run.build(result.size());
+            var name = at < template.length() ? template.at(at) : 0;
+            if (name == '0') {
+                result.write(text.array(), start, end - start);
+            } else if (Numbers.isDigit(name)) {
+                var capture = capture(name - '1', start, end);
+                result.writeBytes(LuaValues.text(capture).array());
+            } else {
+                result.write(name);
+            }
+        }
+    }
+
     private int at(int place) {
         return place < pattern.length() ? pattern.at(place) : 0;
     }

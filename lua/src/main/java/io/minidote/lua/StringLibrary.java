@@ -201,7 +201,7 @@ final class StringLibrary {
             if (end >= 0) {
                 count++;
                 arguments.run.build(result.size());
-                addReplacement(arguments.run, matcher, replacement, text, at, end, result);
+                matcher.addReplacement(replacement, at, end, result);
                 arguments.run.build(result.size());
             }
             if (end > at) {
@@ -218,70 +218,6 @@ final class StringLibrary {
         if (at < text.length()) {
             result.write(text.array(), at, text.length() - at);
         }
-        arguments.run.allocate(40 + result.size());
-        return Results.of(LuaString.owning(result.toByteArray()), (double) count);
-    }
-
-    private static void addReplacement(
-            LuaRun run,
-            Pattern matcher,
-            Object replacement,
-            LuaString text,
-            int start,
-            int end,
-            Buffer result) {
-        var value =
-                switch (replacement) {
-                    case LuaTable table ->
-                            Operators.index(run, table, matcher.capture(0, start, end));
-                    case LuaFunction function ->
-                            Results.first(run.call(function, matcher.allCaptures(start, end)));
-                    default -> {
-                        addTemplate(
-                                run,
-                                matcher,
-                                LuaValues.text(replacement),
-                                text,
-                                start,
-                                end,
-                                result);
-                        yield LuaString.EMPTY;
-                    }
-                };
-        if (!LuaValues.isTrue(value)) {
-            result.write(text.array(), start, end - start);
-        } else if (LuaValues.isText(value)) {
-            result.writeBytes(LuaValues.text(value).array());
-        } else {
-            throw run.error("invalid replacement value (a %s)".formatted(LuaValues.type(value)));
-        }
-    }
-
-    private static void addTemplate(
-            LuaRun run,
-            Pattern matcher,
-            LuaString template,
-            LuaString text,
-            int start,
-            int end,
-            Buffer result) {
-        for (var at = 0; at < template.length(); at++) {
-            var character = template.at(at);
-            if (character != '%') {
-                result.write(character);
-                continue;
-            }
-            at++;
-            run.build(result.size());
-            var name = at < template.length() ? template.at(at) : 0;
-            if (name == '0') {
-                result.write(text.array(), start, end - start);
-            } else if (Numbers.isDigit(name)) {
-                var capture = matcher.capture(name - '1', start, end);
-                result.writeBytes(LuaValues.text(capture).array());
-            } else {
-                result.write(name);
-            }
-        }
+        return Results.of(result.finish(arguments.run), (double) count);
     }
 }

@@ -154,8 +154,7 @@ final class StructLibrary {
                 default -> format.control();
             }
         }
-        arguments.run.allocate(40 + out.size());
-        return LuaString.owning(out.toByteArray());
+        return out.finish(arguments.run);
     }
 
     private static Object unpack(Arguments arguments) {

@@ -42,8 +42,7 @@ final class TableLibrary {
             }
             text.writeBytes(separator.array());
         }
-        arguments.run.allocate(40 + text.size());
-        return LuaString.owning(text.toByteArray());
+        return text.finish(arguments.run);
     }
 
     private static Object each(Arguments arguments) {
