@@ -87,30 +87,20 @@ record AclSelector(CommandRules commands, List<KeyPattern> keys, List<RulePatter
 
     /// The same with one more rule of ACL SETUSER.
     AclSelector with(String rule) throws WrongRule {
-        switch (rule.toLowerCase(Locale.ROOT)) {
-            case "" -> {
-                return this;
-            }
-            case "allkeys" -> {
-                return withKeys("~*");
-            }
-            case "resetkeys" -> {
-                return new AclSelector(commands, List.of(), channels);
-            }
-            case "allchannels" -> {
-                return withChannel(ANY_CHANNEL);
-            }
-            case "resetchannels" -> {
-                return new AclSelector(commands, keys, List.of());
-            }
-            case "allcommands" -> {
-                return with(CommandRules.ALL);
-            }
-            case "nocommands" -> {
-                return with(CommandRules.NONE);
-            }
-            default -> {}
-        }
+        return switch (rule.toLowerCase(Locale.ROOT)) {
+            case "" -> this;
+            case "allkeys" -> withKeys("~*");
+            case "resetkeys" -> new AclSelector(commands, List.of(), channels);
+            case "allchannels" -> withChannel(ANY_CHANNEL);
+            case "resetchannels" -> new AclSelector(commands, keys, List.of());
+            case "allcommands" -> with(CommandRules.ALL);
+            case "nocommands" -> with(CommandRules.NONE);
+            default -> withSigned(rule);
+        };
+    }
+
+    /// A rule whose first character tells its kind.
+    private AclSelector withSigned(String rule) throws WrongRule {
         if (rule.indexOf(' ') >= 0 || rule.indexOf('\0') >= 0) {
             throw new WrongRule(WrongRule.SYNTAX);
         }
