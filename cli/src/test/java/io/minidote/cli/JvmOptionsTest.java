@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -128,6 +129,21 @@ class JvmOptionsTest {
                 .doesNotContain("Training", "TieredStopAtLevel");
         assertThat(arguments("25", optimising + " bin/minidote status"))
                 .contains("-XX:-AOTReplayTraining");
+    }
+
+    /// After a move of such a package, warm nodes would silently be slower.
+    @Test
+    void packagesWithoutProfilesExist() throws Exception {
+        var recording = "echo 'echo \"$@\" >>lib/start-25.aot.new' >>java/bin/java; ";
+        var prepare = "MINIDOTE_JAVA_OPTS= bin/minidote prepare-start; cat lib/start-25.aot";
+        var packages =
+                Pattern.compile("exclude,([\\w.]+)\\.\\*::")
+                        .matcher(arguments("25", recording + prepare))
+                        .results()
+                        .map(each -> each.group(1).replace('.', '/'));
+        assertThat(packages)
+                .contains("io/minidote/crdt", "io/minidote/doors/redis/data")
+                .allSatisfy(name -> assertThat(ClassLoader.getSystemResource(name)).isNotNull());
     }
 
     @Test
