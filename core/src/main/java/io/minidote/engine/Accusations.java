@@ -1,7 +1,6 @@
 package io.minidote.engine;
 
 import io.minidote.base.Capability;
-import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
@@ -163,7 +162,6 @@ final class Accusations {
     }
 
     private boolean isOver(Instant since, int greetings) {
-        return !context.steadyTime.isBefore(
-                since.plus(Durations.times(context.settings.limits().helloEvery(), greetings)));
+        return !context.steadyTime.isBefore(since.plus(context.greetings(greetings)));
     }
 }

@@ -2,7 +2,6 @@ package io.minidote.engine;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
-import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import java.util.ArrayList;
@@ -111,7 +110,7 @@ final class Acknowledgements {
     }
 
     private void answer(Input.Acknowledge request, int have) {
-        context.outbox.emit(new Action.Reply(request.id(), new Response.Acknowledged(have)));
+        context.replyNow(request.id(), new Response.Acknowledged(have));
     }
 
     /// The reported clocks of the other members, ascending by this replica's entry.

@@ -5,7 +5,6 @@ import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.ExpiryIndex;
-import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -210,9 +209,7 @@ final class ClientRequests {
             case Input.Updates updates -> writer.update(updates);
             case Input.Strong calls -> writer.inOrder(() -> strong.run(calls));
             case Input.Await await ->
-                    context.outbox.emit(
-                            new Action.Reply(
-                                    await.id(), new Response.Covered(context.published())));
+                    context.replyNow(await.id(), new Response.Covered(context.published()));
             case Input.Open begin -> open(begin);
             case Input.Watch watch -> watch(watch);
         }
@@ -243,11 +240,9 @@ final class ClientRequests {
         var transaction = nextTransaction++;
         var view = context.published().lend();
         open.put(transaction, new OpenTransaction(view, context.steadyTime));
-        context.outbox.emit(
-                new Action.Reply(
-                        begin.id(),
-                        new Response.Opened(
-                                transaction, context.self, view, context.settings.openFor())));
+        context.replyNow(
+                begin.id(),
+                new Response.Opened(transaction, context.self, view, context.settings.openFor()));
     }
 
     void commit(Input.Commit commit) {

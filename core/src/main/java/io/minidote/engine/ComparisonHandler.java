@@ -80,7 +80,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
     ComparisonHandler(ReplicaContext context, Supplier<Status> status) {
         this.context = context;
         this.status = status;
-        patience = Durations.times(context.settings.limits().retryAfter(), PATIENCE);
+        patience = context.retries(PATIENCE);
         participant =
                 new Respondent(
                         this,
@@ -227,13 +227,12 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
             report(_ -> true);
         }
         for (var id : served) {
-            context.outbox.emit(
-                    new Action.Reply(
-                            id,
-                            comparison
-                                    .failure()
-                                    .<Response>map(Response.Refused::new)
-                                    .orElseGet(() -> new Response.Inspected(status.get()))));
+            context.replyNow(
+                    id,
+                    comparison
+                            .failure()
+                            .<Response>map(Response.Refused::new)
+                            .orElseGet(() -> new Response.Inspected(status.get())));
         }
         served.clear();
     }
@@ -306,7 +305,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
 
     @Override
     public SortedSet<ReplicaId> reachable() {
-        return context.removalDecision.heard(context.membership());
+        return context.heardMembers();
     }
 
     @Override

@@ -273,9 +273,7 @@ final class ExpiryCollector implements ExpiredKeys {
     /// Begins a span: names that are created from now on are new for members that become silent
     /// now.
     void beginSpan() {
-        nextSpan =
-                context.steadyTime.plus(
-                        Durations.times(context.settings.limits().reportEvery(), SPAN));
+        nextSpan = context.steadyTime.plus(context.reports(SPAN));
         context.state.newNames().begin(context.delivered());
     }
 
@@ -442,7 +440,7 @@ final class ExpiryCollector implements ExpiredKeys {
     private Optional<Stability.Island> island() {
         return context.removalDecision.hearsAll(context.membership())
                 ? Optional.empty()
-                : context.stability.island(context.removalDecision.heard(context.membership()));
+                : context.stability.island(context.heardMembers());
     }
 
     /// Checks deferred removals again: the silent members may have received the content meanwhile.
@@ -464,9 +462,7 @@ final class ExpiryCollector implements ExpiredKeys {
                     new Reached(
                             context.steadyTime, stability.time(), stability.stable(), island()));
         }
-        var turn =
-                context.removalDecision.heard(context.membership()).headSet(context.self).size()
-                        + 1;
+        var turn = context.heardMembers().headSet(context.self).size() + 1;
         while (!coming.isEmpty()
                 && !context.steadyTime.isBefore(
                         coming.element().at().plus(Durations.times(delay, turn)))) {

@@ -54,7 +54,7 @@ final class Expulsions {
     }
 
     Response expel(Input.Expel request) {
-        if (!isActive()) {
+        if (!context.isActive()) {
             return new Response.Loading(context.progress());
         }
         var membership = context.membership();
@@ -94,7 +94,7 @@ final class Expulsions {
                     "members of an earlier release would admit %s again: upgrade %s first"
                             .formatted(name, earlier));
         }
-        var heard = context.removalDecision.heard(context.membership());
+        var heard = context.heardMembers();
         return force || 2 * heard.size() > all.size()
                 ? Optional.empty()
                 : Optional.of(
@@ -105,7 +105,7 @@ final class Expulsions {
     /// Begins to forget the members with expelled names.
     void step() {
         read();
-        if (expelled.isEmpty() || !isActive()) {
+        if (expelled.isEmpty() || !context.isActive()) {
             return;
         }
         for (var member : context.membership().remaining()) {
@@ -113,11 +113,5 @@ final class Expulsions {
                 var _ = writer.issue(new Transaction.Forgotten(member));
             }
         }
-    }
-
-    private boolean isActive() {
-        return context.serves()
-                && context.leave.isEmpty()
-                && context.membership().remains(context.self);
     }
 }

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.Leave;
@@ -151,7 +150,7 @@ final class LeaveHandler {
     /// The reachable member whose ticket is the first, if that is another one.
     private Optional<ReplicaId> earlierMember() {
         return ticket.flatMap(_ ->
-                        context.removalDecision.heard(context.membership()).stream()
+                        context.heardMembers().stream()
                                 .flatMap(member -> ticketOf(member).stream())
                                 .min(LeaveTicket.ORDER))
                 .map(LeaveTicket::member)
@@ -204,20 +203,20 @@ final class LeaveHandler {
     }
 
     private boolean isConfirmedByOne(Leave leave) {
-        var patience = Durations.times(context.settings.limits().helloEvery(), ALL_CONFIRM_WITHIN);
+        var patience = context.greetings(ALL_CONFIRM_WITHIN);
         return context.leavesInTurn()
                 && announced
                         .filter(at ->
                                 isLate(leave) || context.steadyTime.isAfter(at.plus(patience)))
                         .isPresent()
-                && context.removalDecision.heard(context.membership()).stream()
+                && context.heardMembers().stream()
                         .anyMatch(member ->
                                 context.antiEntropy().reported(member).covers(leave.needed));
     }
 
     private void end(Leave leave) {
         if (leave.rebuilds) {
-            context.outbox.emit(new Action.Reply(leave.id, new Response.Left()));
+            context.replyNow(leave.id, new Response.Left());
             context.startOver("an operator rebuilds " + context.self);
         } else {
             context.hasEnded = true;

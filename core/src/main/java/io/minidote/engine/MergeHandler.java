@@ -1,7 +1,6 @@
 package io.minidote.engine;
 
 import io.minidote.base.Capability;
-import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
@@ -128,9 +127,9 @@ final class MergeHandler {
         // A refused frame holds back only the updates that follow it.
         if (donors.isEmpty() || (foreign != before && refused.isEmpty())) {
             noteProgress();
-        } else if (context.steadyTime.isAfter(stuckSince.plus(intervals(patience)))) {
+        } else if (context.steadyTime.isAfter(stuckSince.plus(context.retries(patience)))) {
             // One request in each interval. After a failure it goes to the next donor.
-            stuckSince = context.steadyTime.minus(intervals(patience - 1));
+            stuckSince = context.steadyTime.minus(context.retries(patience - 1));
             var failures = context.stateFetcher.failures() - earlierFailures;
             context.stateFetcher.begin(
                     donors.get(Math.floorMod(failures, donors.size())).replica());
@@ -147,13 +146,9 @@ final class MergeHandler {
         tooLarge.keySet().removeIf(context.membership()::isForgotten);
         heaviest = Math.max(heaviest, weight);
         var age = Duration.between(tooLargeAt, context.steadyTime);
-        if (StateRetries.hasMemoryFailureLapsed(age, intervals(1), weight, heaviest)) {
+        if (StateRetries.hasMemoryFailureLapsed(age, context.retries(1), weight, heaviest)) {
             tooLarge.clear();
         }
-    }
-
-    private Duration intervals(int count) {
-        return Durations.times(context.settings.limits().retryAfter(), count);
     }
 
     private boolean mayFetch(ReplicaId peer) {

@@ -71,12 +71,8 @@ final class MergePause {
                         theirs.heads(),
                         theirs.time(),
                         theirs.chains());
-        patience = intervals(PATIENCE + (int) (context.state.weight() / WEIGHT_IN_INTERVAL));
+        patience = context.retries(PATIENCE + (int) (context.state.weight() / WEIGHT_IN_INTERVAL));
         until = context.steadyTime.plus(patience);
-    }
-
-    private Duration intervals(int count) {
-        return Durations.times(context.settings.limits().retryAfter(), count);
     }
 
     boolean isOver() {

@@ -16,7 +16,6 @@ import java.util.TreeSet;
 /// with the lower name goes first. The data does not depend on any of this.
 final class PauseTurns {
     private final ReplicaContext context;
-    private final Set<String> connected = new TreeSet<>();
 
     /// The names of the members that have agreed in this round. A member's successor may be known
     /// only from the state that is to be merged.
@@ -29,14 +28,6 @@ final class PauseTurns {
     PauseTurns(ReplicaContext context) {
         this.context = context;
         round = context.settings.freshCluster();
-    }
-
-    void connected(String peer) {
-        connected.add(peer);
-    }
-
-    void disconnected(String peer) {
-        connected.remove(peer);
     }
 
     void want(boolean wanted) {
@@ -64,7 +55,7 @@ final class PauseTurns {
     private List<ReplicaId> missing() {
         return context.membership().remaining().stream()
                 .filter(member ->
-                        connected.contains(member.name())
+                        context.connected.contains(member.name())
                                 && context.accepts(member, Capability.PAUSE_TURNS)
                                 && !agreed.contains(member.name()))
                 .toList();

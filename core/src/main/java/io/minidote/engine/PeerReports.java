@@ -19,7 +19,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -44,9 +43,9 @@ final class PeerReports {
     final RelayedReports relayed;
 
     /// The names of the peers that the link has a connection to.
-    private final SortedSet<String> connected = new TreeSet<>();
 
     private Instant nextHello = Instant.EPOCH;
+
     private Instant nextReport = Instant.EPOCH;
     private Instant nextLook = Instant.EPOCH;
     private Instant nextContacts = Instant.EPOCH;
@@ -78,13 +77,13 @@ final class PeerReports {
     }
 
     void connected(String peer) {
-        connected.add(peer);
+        context.connected.add(peer);
         sites.dropBase(peer);
         greet(peer);
     }
 
     void disconnected(String peer) {
-        connected.remove(peer);
+        context.connected.remove(peer);
         sites.dropBase(peer);
         context.membership().members().stream()
                 .filter(member -> member.name().equals(peer))
@@ -113,7 +112,7 @@ final class PeerReports {
     /// Greets every replica that may need a message: configured ones, members, connected ones, and
     /// those that have sent a message.
     void greetAll() {
-        var names = new TreeSet<>(connected);
+        var names = new TreeSet<>(context.connected);
         names.addAll(context.joinDecision.heard(context.steadyTime));
         names.addAll(context.settings.peers());
         context.published().membership().members().forEach(member -> names.add(member.name()));
@@ -169,7 +168,7 @@ final class PeerReports {
 
     /// Reports without the usual pause, because this replica is about to stop.
     void reportToAll() {
-        reportTo(connected);
+        reportTo(context.connected);
     }
 
     void reportTo(Collection<String> peers) {

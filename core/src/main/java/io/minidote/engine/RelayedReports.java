@@ -1,7 +1,6 @@
 package io.minidote.engine;
 
 import io.minidote.base.Capability;
-import io.minidote.base.Durations;
 import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Stability;
@@ -33,7 +32,7 @@ final class RelayedReports {
             return;
         }
         var exchange = context.antiEntropy();
-        var within = Durations.times(context.settings.limits().helloEvery(), SILENT_AFTER);
+        var within = context.greetings(SILENT_AFTER);
         var members = context.membership().remaining();
         var silent = new TreeSet<>(members);
         silent.removeIf(member -> member.equals(context.self) || exchange.reaches(member, within));

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Durations;
 import io.minidote.broadcast.CausalBroadcast;
 import io.minidote.broadcast.CausalBroadcast.Arrival;
 import io.minidote.broadcast.CausalBroadcast.Receipt;
@@ -226,9 +225,7 @@ final class RemoteApplier {
             return false;
         }
         if (!context.fits(bytes)) {
-            logFullUntil =
-                    context.steadyTime.plus(
-                            Durations.times(context.settings.limits().retryAfter(), 3));
+            logFullUntil = context.steadyTime.plus(context.retries(3));
             return false;
         }
         if (frame.first().replica().equals(context.self)) {

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Durations;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
@@ -167,7 +166,7 @@ final class RemovalHandler {
     }
 
     private boolean isLongAgo(Instant then) {
-        var greeted = then.plus(Durations.times(context.settings.limits().helloEvery(), 2));
+        var greeted = then.plus(context.greetings(2));
         return !context.steadyTime.isBefore(greeted);
     }
 

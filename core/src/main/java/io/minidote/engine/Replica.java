@@ -416,14 +416,12 @@ public final class Replica {
             case Input.Connected(var peer) -> {
                 peerReports.connected(peer);
                 failover.connected(peer);
-                mergeHandler.turns.connected(peer);
                 comparisonHandler.connected(peer);
                 strongHandler.lost(peer);
             }
             case Input.Disconnected(var peer) -> {
                 peerReports.disconnected(peer);
                 failover.disconnected(peer);
-                mergeHandler.turns.disconnected(peer);
                 expiryCollector.beginSpan();
             }
             case Input.Lost(var peer) -> {

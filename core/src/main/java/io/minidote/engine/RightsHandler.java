@@ -147,7 +147,7 @@ final class RightsHandler {
 
     /// The other reachable members.
     private SortedSet<ReplicaId> others() {
-        var others = new TreeSet<>(context.removalDecision.heard(context.membership()));
+        var others = new TreeSet<>(context.heardMembers());
         others.remove(context.self);
         return others;
     }
@@ -227,8 +227,7 @@ final class RightsHandler {
         if (inheritance == null || !inheritance.holders.equals(ended)) {
             inheritance = new RightsSweep(ended, context, writer);
         }
-        var result =
-                inheritance.step(List.copyOf(context.removalDecision.heard(context.membership())));
+        var result = inheritance.step(List.copyOf(context.heardMembers()));
         nextLook =
                 context.steadyTime.plus(
                         result == RightsSweep.Result.MORE

@@ -2,7 +2,6 @@ package io.minidote.engine;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
-import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.ReportChannel;
 import io.minidote.broadcast.ReportState;
@@ -94,8 +93,7 @@ final class SiteReports {
 
     /// The time between two reports while the clock changes.
     Duration interval() {
-        return Durations.times(
-                context.settings.limits().reportEvery(), 1 + members.size() / MEMBERS_PER_INTERVAL);
+        return context.reports(1 + members.size() / MEMBERS_PER_INTERVAL);
     }
 
     /// The channel for reports to the peer of this name; null if it gets [PeerMessage.Delivered].

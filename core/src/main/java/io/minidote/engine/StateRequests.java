@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
@@ -36,7 +35,7 @@ final class StateRequests {
         dropExpired();
         early.remove(from);
         if (!answer(from, ask) && ask.transfer() == 0) {
-            var kept = Durations.times(context.settings.limits().retryAfter(), 2);
+            var kept = context.retries(2);
             early.put(from, new Early(ask, context.steadyTime.plus(kept)));
         }
     }

@@ -373,8 +373,7 @@ final class StrongHandler implements Writer.StrongPath {
     private void reply(CallId id, Response response) {
         open.remove(id);
         if (context.hasEnded) { // held replies never leave
-            context.outbox.emit(
-                    new Action.Reply(id, new Response.Unknown("this replica has ended")));
+            context.replyNow(id, new Response.Unknown("this replica has ended"));
         } else {
             context.reply(id, response);
         }

@@ -84,7 +84,7 @@ final class UpgradeHandler {
     ///
     /// @return the reason if it was refused
     Optional<Response> changeHold(boolean holds) {
-        if (!isActive()) {
+        if (!context.isActive()) {
             return Optional.of(new Response.Loading(context.progress()));
         }
         var upgrade = context.state.upgrade();
@@ -101,7 +101,7 @@ final class UpgradeHandler {
         if (wantsHold && hasJustFounded()) {
             announceLevel(); // a new cluster has no earlier release to go back to
         }
-        wantsHold = wantsHold && !(isActive() && changeHold(true).isEmpty());
+        wantsHold = wantsHold && !(context.isActive() && changeHold(true).isEmpty());
         if (!wantsHold) {
             announceLevel();
         }
@@ -111,12 +111,6 @@ final class UpgradeHandler {
         return context.membership().members().size() == 1
                 && context.delivered().replicas().size() == 1
                 && context.delivered().get(context.self) == 1;
-    }
-
-    private boolean isActive() {
-        return context.serves()
-                && context.membership().remains(context.self)
-                && context.leave.isEmpty();
     }
 
     private void announceLevel() {
@@ -145,7 +139,7 @@ final class UpgradeHandler {
     /// Announces the site of this replica, if the members know another one.
     void announceSite() {
         var site = context.copies.rule().site();
-        if (!site.equals(context.state.upgrade().sites().of(context.self)) && isActive()) {
+        if (!site.equals(context.state.upgrade().sites().of(context.self)) && context.isActive()) {
             var before = context.state.get(Upgrade.key(context.self));
             var _ = writer.issue(MemberSites.announcement(context.self, before, site));
         }

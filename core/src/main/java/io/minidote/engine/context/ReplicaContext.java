@@ -56,7 +56,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
@@ -82,6 +84,10 @@ public final class ReplicaContext {
     public final RightsDemand rightsDemand;
     public final WriteCopies copies = new WriteCopies(this);
     public final Transit transit;
+
+    /// The names of the peers that the link reports as connected.
+    public final SortedSet<String> connected = new TreeSet<>();
+
     public final Donor donor;
     public final StateFetcher stateFetcher;
     public final IdentityCheck identityCheck = new IdentityCheck();
@@ -257,6 +263,11 @@ public final class ReplicaContext {
         return phase == Phase.COMPLETE && !hasEnded && !isExpelled && identityCheck.isPassed();
     }
 
+    /// Whether it [#serves], and remains a member.
+    public boolean isActive() {
+        return serves() && leave.isEmpty() && membership().remains(self);
+    }
+
     /// Whether clients may read. Updates wait while members compare what they have of this replica.
     public boolean isReadable() {
         return phase == Phase.COMPLETE
@@ -317,6 +328,11 @@ public final class ReplicaContext {
 
     public Membership membership() {
         return state.membership();
+    }
+
+    /// The remaining members that are heard, including this replica.
+    public SortedSet<ReplicaId> heardMembers() {
+        return removalDecision.heard(membership());
     }
 
     public View published() {
@@ -391,6 +407,22 @@ public final class ReplicaContext {
     }
 
     // --- time
+
+    /// The time in which a request is repeated `count` times.
+    public Duration retries(int count) {
+        return Durations.times(settings.limits().retryAfter(), count);
+    }
+
+    /// The time in which each peer is greeted `count` times: a second each, except in the
+    /// simulator.
+    public Duration greetings(int count) {
+        return Durations.times(settings.limits().helloEvery(), count);
+    }
+
+    /// The time in which the clock is reported `count` times.
+    public Duration reports(int count) {
+        return Durations.times(settings.limits().reportEvery(), count);
+    }
 
     public void pass(Input.Tick tick) {
         steadyTime =
@@ -564,6 +596,11 @@ public final class ReplicaContext {
                 outbox.hold(reply);
             }
         }
+    }
+
+    /// Replies without waiting for the disk, or for copies.
+    public void replyNow(CallId to, Response response) {
+        outbox.emit(new Action.Reply(to, response));
     }
 
     /// Sends a message that is derived from the published view, or from no data.

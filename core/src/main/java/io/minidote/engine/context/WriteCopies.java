@@ -176,7 +176,7 @@ public final class WriteCopies {
                         : describe(
                                 count(member -> has(member, overdue)),
                                 "confirmed the update within write.timeout");
-        context.outbox.emit(new Action.Reply(late.reply().to(), new Response.Unknown(why)));
+        context.replyNow(late.reply().to(), new Response.Unknown(why));
     }
 
     /// The clock that covers all waiting replies; empty if none waits.

@@ -82,7 +82,7 @@ final class Absences {
             handedBack.put(name, presence.now());
             var age = Duration.between(absence.began, context.steadyTime);
             context.outbox.emit(
-                    new Action.HandBack(name, age.plus(presence.greetings(NOTICED_AFTER))));
+                    new Action.HandBack(name, age.plus(context.greetings(NOTICED_AFTER))));
         }
     }
 }

@@ -3,7 +3,6 @@ package io.minidote.engine.failover;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
-import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Response;
 import java.time.Duration;
@@ -78,6 +77,6 @@ final class Barriers {
     }
 
     private void answerFirst(Response response) {
-        open.remove().requests().forEach(id -> context.outbox.emit(new Action.Reply(id, response)));
+        open.remove().requests().forEach(id -> context.replyNow(id, response));
     }
 }

@@ -1,7 +1,6 @@
 package io.minidote.engine.failover;
 
 import io.minidote.base.Capability;
-import io.minidote.base.Durations;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -54,8 +53,7 @@ final class ClockRound {
     }
 
     private boolean isLate(Instant then, Instant now) {
-        return !now.isBefore(
-                then.plus(Durations.times(context.settings.limits().reportEvery(), REPORTS)));
+        return !now.isBefore(then.plus(context.reports(REPORTS)));
     }
 
     /// An answer to a later round counts for this one, too.

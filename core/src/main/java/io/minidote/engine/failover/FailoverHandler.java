@@ -135,10 +135,7 @@ public final class FailoverHandler {
         drains.add(
                 drain.deadline(),
                 haveRun,
-                confirming ->
-                        context.outbox.emit(
-                                new Action.Reply(
-                                        drain.id(), new Response.Acknowledged(confirming))));
+                confirming -> context.replyNow(drain.id(), new Response.Acknowledged(confirming)));
     }
 
     /// Begins the drain of a replica that has paused for a merge in place.

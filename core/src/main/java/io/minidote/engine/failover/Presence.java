@@ -1,6 +1,5 @@
 package io.minidote.engine.failover;
 
-import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import java.time.Duration;
@@ -54,14 +53,8 @@ final class Presence {
         return now;
     }
 
-    /// The length of a number of intervals between greetings. Each is a second, except in the
-    /// simulator.
-    Duration greetings(int count) {
-        return Durations.times(context.settings.limits().helloEvery(), count);
-    }
-
     boolean isOlder(Instant then, int greetings) {
-        return !now.isBefore(then.plus(greetings(greetings)));
+        return !now.isBefore(then.plus(context.greetings(greetings)));
     }
 
     /// @return whether this replica has paused
@@ -150,7 +143,7 @@ final class Presence {
     /// it writes.
     boolean isQuiet(ReplicaId member) {
         var contact = contact(member);
-        var pause = Durations.times(context.settings.limits().reportEvery(), 2);
+        var pause = context.reports(2);
         return contact == null
                 || !now.isBefore(contact.heard.plus(pause))
                         && !context.transit.isArrivingInPieces(member.name());
