@@ -1,5 +1,6 @@
 package io.minidote.transfer;
 
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.MergePlan.TooLarge;
 import java.time.Duration;
@@ -23,18 +24,12 @@ public final class StateRetries {
     private static final Duration DISK_LAPSE = Duration.ofMinutes(15);
 
     /// The circumstances of a merge that needs room on the disk.
-    public interface DiskAttempt {
-        Instant began();
-
-        /// The size of the largest snapshot that fits.
-        long room();
-
-        /// The weight of the data here.
-        long weight();
-
-        /// The announced size of the state.
-        long theirBytes();
-    }
+    ///
+    /// @param room the size of the largest snapshot that fits
+    /// @param weight of the data here
+    /// @param theirBytes the announced size of the state
+    public record DiskAttempt(
+            ReplicaId donor, Instant began, long room, long weight, long theirBytes) {}
 
     private StateRetries() {}
 
@@ -60,7 +55,7 @@ public final class StateRetries {
     }
 
     /// One failure may have had a passing cause, such as the file of another transfer.
-    public static boolean mayFitDisk(List<? extends DiskAttempt> failed, DiskAttempt next) {
+    public static boolean mayFitDisk(List<DiskAttempt> failed, DiskAttempt next) {
         return failed.stream().filter(each -> !isBetter(next, each)).count() < 2;
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.MergePlan.TooLarge;
+import io.minidote.transfer.StateRetries.DiskAttempt;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -16,8 +17,9 @@ class StateRetriesTest {
 
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    private record Sizes(Instant began, long room, long weight, long theirBytes)
-            implements StateRetries.DiskAttempt {}
+    private static DiskAttempt attempt(long room, long weight, long theirBytes) {
+        return new DiskAttempt(new ReplicaId("b", 1), Instant.EPOCH, room, weight, theirBytes);
+    }
 
     @ParameterizedTest
     @CsvSource({"0, 30", "3, 30", "4, 40", "90, 900", "5000, 900"})
@@ -41,7 +43,7 @@ class StateRetriesTest {
     @CsvSource({"900, 630, false, false", "900, 629, true, false", "901, 640, true, true"})
     void failuresLapse(int seconds, long weight, boolean ofMemory, boolean ofDisk) {
         var age = Duration.ofSeconds(seconds);
-        var failed = new Sizes(Instant.EPOCH, 640, 640, 640);
+        var failed = attempt(640, 640, 640);
         assertThat(StateRetries.hasMemoryFailureLapsed(age, INTERVAL, weight, 640))
                 .isEqualTo(ofMemory);
         assertThat(StateRetries.hasDiskFailureLapsed(failed, Instant.EPOCH.plus(age)))
@@ -58,8 +60,8 @@ class StateRetriesTest {
     })
     void aThirdMergeOnDiskNeedsABetterChance(
             int failures, long room, long weight, long theirBytes, boolean mayFit) {
-        var failed = Collections.nCopies(failures, new Sizes(Instant.EPOCH, 640, 640, 640));
-        var next = new Sizes(Instant.EPOCH, room, weight, theirBytes);
+        var failed = Collections.nCopies(failures, attempt(640, 640, 640));
+        var next = attempt(room, weight, theirBytes);
         assertThat(StateRetries.mayFitDisk(failed, next)).isEqualTo(mayFit);
     }
 }

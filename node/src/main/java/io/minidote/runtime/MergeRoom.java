@@ -1,8 +1,7 @@
 package io.minidote.runtime;
 
-import io.minidote.clock.ReplicaId;
 import io.minidote.transfer.StateRetries;
-import java.time.Instant;
+import io.minidote.transfer.StateRetries.DiskAttempt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -14,27 +13,19 @@ final class MergeRoom {
 
     static final String MISSING = "the disk has no room for the merged data";
 
-    /// The circumstances at the beginning of a transfer.
-    ///
-    /// @param room see [Archive#largestSnapshot]
-    /// @param weight of the data here
-    /// @param theirBytes the announced size of the state
-    record Attempt(ReplicaId donor, Instant began, long room, long weight, long theirBytes)
-            implements StateRetries.DiskAttempt {}
+    private @Nullable DiskAttempt latest;
 
-    private @Nullable Attempt latest;
-
-    private final List<Attempt> failed = new ArrayList<>();
+    private final List<DiskAttempt> failed = new ArrayList<>();
 
     /// Notes an attempt, and tells whether it may succeed.
-    boolean admits(Attempt next) {
+    boolean admits(DiskAttempt next) {
         latest = next;
-        failed.removeIf(each -> StateRetries.hasDiskFailureLapsed(each, next.began));
+        failed.removeIf(each -> StateRetries.hasDiskFailureLapsed(each, next.began()));
         return StateRetries.mayFitDisk(failed, next);
     }
 
     /// Marks the latest attempt as failed, and returns it.
-    Attempt fail() {
+    DiskAttempt fail() {
         failed.add(Objects.requireNonNull(latest));
         return failed.getLast();
     }

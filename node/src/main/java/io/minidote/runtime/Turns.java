@@ -17,6 +17,7 @@ import io.minidote.replica.Status;
 import io.minidote.replica.StepLimit;
 import io.minidote.replica.WatchEvent;
 import io.minidote.state.View;
+import io.minidote.transfer.StateRetries.DiskAttempt;
 import io.minidote.turn.Mail;
 import io.minidote.turn.PendingCall;
 import io.minidote.turn.TurnLimit;
@@ -480,7 +481,7 @@ final class Turns {
         long bytes = status.states().fetching().map(Status.Transfer::total).orElse(0L);
         var room = node.archive.largestSnapshot(node.incarnation().log()).orElse(Long.MAX_VALUE);
         if (mergeRoom.admits(
-                new MergeRoom.Attempt(
+                new DiskAttempt(
                         open.donor(), node.clock.now(), room, status.memory().used(), bytes))) {
             node.writer.expectState(bytes);
         } else {

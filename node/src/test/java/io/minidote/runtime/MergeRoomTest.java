@@ -3,6 +3,7 @@ package io.minidote.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.transfer.StateRetries.DiskAttempt;
 import java.time.Instant;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,14 +24,12 @@ class MergeRoomTest {
         var donor = new ReplicaId("a", 1);
         var merges = new MergeRoom();
         for (var i = 0; i < 2; i++) {
-            assertThat(merges.admits(new MergeRoom.Attempt(donor, Instant.EPOCH, 1000, 1000, 1000)))
+            assertThat(merges.admits(new DiskAttempt(donor, Instant.EPOCH, 1000, 1000, 1000)))
                     .isTrue();
             merges.fail();
         }
 
-        var next =
-                new MergeRoom.Attempt(
-                        donor, Instant.ofEpochSecond(seconds), room, weight, theirBytes);
+        var next = new DiskAttempt(donor, Instant.ofEpochSecond(seconds), room, weight, theirBytes);
         assertThat(merges.admits(next)).isEqualTo(isAdmitted);
     }
 }
