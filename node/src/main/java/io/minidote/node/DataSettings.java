@@ -59,9 +59,8 @@ interface DataSettings {
                             + "a state transfer when it returns");
 
     Setting<Duration> LOG_RETENTION_TIME =
-            new Setting<>(
+            Setting.duration(
                     "log.retention.time",
-                    SettingType.DURATION_LIKE_5_S,
                     Duration.ofDays(7),
                     "maximum time for which the log is kept for an absent member; after it the member needs "
                             + "a state transfer when it returns");
@@ -74,9 +73,8 @@ interface DataSettings {
                     "size of the log kept for reads of earlier moments");
 
     Setting<Duration> LOG_HISTORY_TIME =
-            new Setting<>(
+            Setting.duration(
                     "log.history.time",
-                    SettingType.DURATION_LIKE_5_S,
                     Duration.ZERO,
                     "time for which the log is kept for reads of earlier moments");
 

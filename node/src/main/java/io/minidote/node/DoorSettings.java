@@ -29,32 +29,24 @@ interface DoorSettings {
                             + " users of the machine can read flags");
 
     Setting<Optional<Path>> REDIS_PASSWORD_FILE =
-            new Setting<>(
+            Setting.file(
                     "redis.password-file",
-                    SettingType.FILE,
-                    Optional.empty(),
                     "a file whose first line is that password; read again when it changes");
 
     Setting<Optional<Path>> REDIS_TLS_CERTIFICATE =
-            new Setting<>(
+            Setting.file(
                     "redis.tls.certificate",
-                    SettingType.FILE,
-                    Optional.empty(),
                     "a file in PEM with the certificate of the Redis port and the HTTP port, which then"
                             + " speak TLS only (rediss://, https://); read again when it changes");
 
     Setting<Optional<Path>> REDIS_TLS_KEY =
-            new Setting<>(
+            Setting.file(
                     "redis.tls.key",
-                    SettingType.FILE,
-                    Optional.empty(),
                     "a file in PEM with the private key of that certificate, without a password");
 
     Setting<Optional<Path>> REDIS_TLS_CA =
-            new Setting<>(
+            Setting.file(
                     "redis.tls.ca",
-                    SettingType.FILE,
-                    Optional.empty(),
                     "PEM file with certificate authorities; if set, each client needs a certificate signed by one of them");
 
     Setting<OpenPorts.Policy> UNPROTECTED_PORTS =
@@ -164,10 +156,8 @@ interface DoorSettings {
                             + " memory.max. CONFIG SET changes it until the node stops");
 
     Setting<Boolean> CLUSTER_ENABLED =
-            new Setting<>(
+            Setting.switchedOff(
                     "cluster-enabled",
-                    SettingType.SWITCH,
-                    false,
                     "whether CLUSTER shows each node as a cluster of one that has all keys, for"
                             + " clients that are set to a Redis Cluster");
 
@@ -180,16 +170,14 @@ interface DoorSettings {
                             + " CONFIG SET changes them until the node stops");
 
     Setting<Duration> SESSION_TIMEOUT =
-            new Setting<>(
+            Setting.duration(
                     "session.timeout",
-                    SettingType.DURATION_LIKE_5_S,
                     Duration.ofSeconds(5),
                     "maximum time that a request waits for updates that its client has seen at another node");
 
     Setting<Duration> SCRIPT_TIMEOUT =
-            new Setting<>(
+            Setting.duration(
                     "script.timeout",
-                    SettingType.DURATION_LIKE_5_S,
                     Duration.ofSeconds(5),
                     "time after which a running script lets other clients get BUSY and "
                             + "use SCRIPT KILL");

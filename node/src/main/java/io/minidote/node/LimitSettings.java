@@ -59,9 +59,8 @@ interface LimitSettings {
                             + "transaction travels alone");
 
     Setting<Integer> LIMIT_TRANSFERS =
-            new Setting<>(
+            Setting.positive(
                     "limit.transfers",
-                    SettingType.count(1),
                     ExchangeLimits.DEFAULT.transfers(),
                     "maximum state transfers from this node at the same time");
 
@@ -74,18 +73,13 @@ interface LimitSettings {
                             + "and requested again");
 
     Setting<Integer> LIMIT_PEERS =
-            new Setting<>(
+            Setting.positive(
                     "limit.peers",
-                    SettingType.count(1),
                     LinkOptions.DEFAULT_MAX_PEERS,
                     "maximum known nodes; by default up to 64 MiB may be queued for each");
 
     Setting<Integer> LIMIT_QUEUE =
-            new Setting<>(
-                    "limit.queue",
-                    SettingType.count(1),
-                    10_000,
-                    "maximum requests that wait to be applied");
+            Setting.positive("limit.queue", 10_000, "maximum requests that wait to be applied");
 
     Setting<Long> LIMIT_QUEUE_BYTES =
             new Setting<>(
@@ -96,26 +90,21 @@ interface LimitSettings {
                             + "one is accepted");
 
     Setting<Integer> LIMIT_WAITING_REQUESTS =
-            new Setting<>(
+            Setting.positive(
                     "limit.waiting-requests",
-                    SettingType.count(1),
                     10_000,
                     "maximum requests that wait for missing updates (MINIDOTE.AFTER), and as many that wait "
                             + "for other members (WAIT)");
 
     Setting<Integer> LIMIT_EXPECTING_REQUESTS =
-            new Setting<>(
+            Setting.positive(
                     "limit.expecting-requests",
-                    SettingType.count(1),
                     10_000,
                     "maximum blocking commands that wait, such as BLPOP");
 
     Setting<Integer> LIMIT_OPEN_TRANSACTIONS =
-            new Setting<>(
-                    "limit.open-transactions",
-                    SettingType.count(1),
-                    1_000,
-                    "maximum open interactive transactions");
+            Setting.positive(
+                    "limit.open-transactions", 1_000, "maximum open interactive transactions");
 
     Setting<Amount> LIMIT_OLD_VERSIONS =
             new Setting<>(
@@ -134,9 +123,8 @@ interface LimitSettings {
                     "maximum watches of objects");
 
     Setting<Integer> LIMIT_WATCH_QUEUE =
-            new Setting<>(
+            Setting.positive(
                     "limit.watch-queue",
-                    SettingType.count(1),
                     10_000,
                     "maximum events queued for one watch; when the queue is full the "
                             + "watch ends, and a new one can resume from its last clock");
@@ -149,9 +137,8 @@ interface LimitSettings {
                     "size of the record of recent transactions from which watches resume");
 
     Setting<Integer> LIMIT_EARLIER_VIEWS =
-            new Setting<>(
+            Setting.positive(
                     "limit.earlier-views",
-                    SettingType.count(1),
                     2,
                     "maximum earlier moments that are loaded at the same time, as for MINIDOTE.AT");
 
@@ -164,19 +151,16 @@ interface LimitSettings {
                             + "heap");
 
     Setting<Integer> LIMIT_EXPIRED =
-            new Setting<>(
+            Setting.positive(
                     "limit.expired",
-                    SettingType.count(1),
                     ExpirySettings.USUAL.keys(),
                     "maximum expired keys and fields removed by one transaction");
 
     Setting<Integer> LIMIT_CLIENTS =
-            new Setting<>(
-                    "limit.clients", SettingType.count(1), 10_000, "maximum Redis connections");
+            Setting.positive("limit.clients", 10_000, "maximum Redis connections");
 
     Setting<Integer> LIMIT_HTTP_CLIENTS =
-            new Setting<>(
-                    "limit.http-clients", SettingType.count(1), 10_000, "maximum HTTP connections");
+            Setting.positive("limit.http-clients", 10_000, "maximum HTTP connections");
 
     Setting<Long> LIMIT_HTTP_BODY =
             new Setting<>(
@@ -231,9 +215,8 @@ interface LimitSettings {
                             + "and EXEC");
 
     Setting<Integer> LIMIT_PIPELINE =
-            new Setting<>(
+            Setting.positive(
                     "limit.pipeline",
-                    SettingType.count(1),
                     10_000,
                     "maximum unanswered requests of one Redis connection");
 

@@ -28,16 +28,14 @@ interface NodeSettings {
                     "base of relative paths in the settings file: current-folder, or config for the folder of that file");
 
     Setting<Duration> TRANSACTION_TIMEOUT =
-            new Setting<>(
+            Setting.duration(
                     "transaction.timeout",
-                    SettingType.DURATION_LIKE_5_S,
                     Duration.ofSeconds(60),
                     "maximum duration of an interactive transaction");
 
     Setting<Duration> DEDUP_WINDOW_TIME =
-            new Setting<>(
+            Setting.duration(
                     "dedup.window.time",
-                    SettingType.DURATION_LIKE_5_S,
                     DedupWindow.USUAL.time(),
                     "time for which request ids are remembered");
 
@@ -49,23 +47,20 @@ interface NodeSettings {
                     "maximum number of remembered request ids");
 
     Setting<Duration> EXPIRY_DELAY =
-            new Setting<>(
+            Setting.duration(
                     "expiry.delay",
-                    SettingType.DURATION_LIKE_5_S,
                     ExpirySettings.USUAL.delay(),
                     "delay between the expiry of a key at every member and its removal");
 
     Setting<Duration> CLOCK_MAX_DRIFT =
-            new Setting<>(
+            Setting.duration(
                     "clock.max-drift",
-                    SettingType.DURATION_LIKE_5_S,
                     Duration.ofSeconds(60),
                     "maximum difference between the machines' clocks; a clock beyond it is reported as wrong");
 
     Setting<Duration> START_CATCH_UP =
-            new Setting<>(
+            Setting.duration(
                     "start.catch-up",
-                    SettingType.DURATION_LIKE_5_S,
                     FailoverSettings.USUAL.catchUp(),
                     "maximum wait for missed updates before a node serves; 0 s: none. Unless it is set, the node is not ready while they still arrive");
 
@@ -78,17 +73,14 @@ interface NodeSettings {
                             + " after a member starts, stops or stalls");
 
     Setting<Boolean> CONNECT_HAND_BACK =
-            new Setting<>(
+            Setting.switchedOff(
                     "connect.hand-back",
-                    SettingType.SWITCH,
-                    false,
                     "when a member returns, closes the connections that were opened in its absence, so that a "
                             + "load balancer can send their clients back to it");
 
     Setting<Duration> SHUTDOWN_TIMEOUT =
-            new Setting<>(
+            Setting.duration(
                     "shutdown.timeout",
-                    SettingType.DURATION_LIKE_5_S,
                     Duration.ofSeconds(10),
                     "maximum duration of a clean stop; up to half is for handing updates over");
 
@@ -107,32 +99,22 @@ interface NodeSettings {
                     "format of log lines");
 
     Setting<Boolean> TEST_FAULTS =
-            new Setting<>(
-                    "test.faults",
-                    SettingType.SWITCH,
-                    false,
-                    "allows MINIDOTE.ADMIN cut and heal, for tests");
+            Setting.switchedOff("test.faults", "allows MINIDOTE.ADMIN cut and heal, for tests");
 
     Setting<Boolean> NEW_REPLICA =
-            new Setting<>(
+            Setting.switchedOff(
                     "new-replica",
-                    SettingType.SWITCH,
-                    false,
                     "starts as a new replica on the existing data, for a restored or "
                             + "copied disk");
 
     Setting<Boolean> RESET_USERS =
-            new Setting<>(
+            Setting.switchedOff(
                     "reset-users",
-                    SettingType.SWITCH,
-                    false,
                     "deletes all users of the cluster, for operators who have locked themselves out");
 
     Setting<Boolean> FOUND =
-            new Setting<>(
+            Setting.switchedOff(
                     "found",
-                    SettingType.SWITCH,
-                    false,
                     "stops waiting for nodes that are empty or lost: this node creates the cluster, or "
                             + "continues with its own data");
 }

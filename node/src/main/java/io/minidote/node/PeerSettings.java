@@ -45,25 +45,19 @@ interface PeerSettings {
                             + "the address that its connections come from");
 
     Setting<Optional<Path>> PEER_TLS_CERTIFICATE =
-            new Setting<>(
+            Setting.file(
                     "peer.tls.certificate",
-                    SettingType.FILE,
-                    Optional.empty(),
                     "PEM file with this node's certificate; with the next two settings, "
                             + "peers use mutual TLS");
 
     Setting<Optional<Path>> PEER_TLS_KEY =
-            new Setting<>(
+            Setting.file(
                     "peer.tls.key",
-                    SettingType.FILE,
-                    Optional.empty(),
                     "PEM file with the private key of that certificate, without a " + "password");
 
     Setting<Optional<Path>> PEER_TLS_CA =
-            new Setting<>(
+            Setting.file(
                     "peer.tls.ca",
-                    SettingType.FILE,
-                    Optional.empty(),
                     "PEM file with the certificate authorities; a certificate of any of "
                             + "them admits a peer");
 
@@ -105,9 +99,8 @@ interface PeerSettings {
                             + "resolved again each time");
 
     Setting<Duration> COMPARE_EVERY =
-            new Setting<>(
+            Setting.duration(
                     "compare.every",
-                    SettingType.DURATION_LIKE_5_S,
                     Duration.ofMinutes(5),
                     "pause between two background comparisons of the members' data; 0 s: this node begins none");
 
@@ -120,16 +113,14 @@ interface PeerSettings {
                             + "waits for an existing cluster");
 
     Setting<Integer> WRITE_COPIES =
-            new Setting<>(
+            Setting.positive(
                     "write.copies",
-                    SettingType.count(1),
                     CopyRule.LOCAL.copies(),
                     "number of nodes, including this one, that have a write on disk before its reply");
 
     Setting<Integer> WRITE_SITES =
-            new Setting<>(
+            Setting.positive(
                     "write.sites",
-                    SettingType.count(1),
                     CopyRule.LOCAL.sites(),
                     "number of sites, including this one, that have a write on disk before its reply");
 

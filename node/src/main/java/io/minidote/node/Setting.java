@@ -2,6 +2,8 @@ package io.minidote.node;
 
 import io.minidote.base.Excerpt;
 import io.minidote.base.NullCheck;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -41,6 +43,26 @@ public final class Setting<T> implements AllSettings {
         this.kind = kind;
         this.byDefault = byDefault;
         this.meaning = meaning;
+    }
+
+    /// A file, by default none.
+    static Setting<Optional<Path>> file(String key, String meaning) {
+        return new Setting<>(key, SettingType.FILE, Optional.empty(), meaning);
+    }
+
+    /// A switch, by default off.
+    static Setting<Boolean> switchedOff(String key, String meaning) {
+        return new Setting<>(key, SettingType.SWITCH, false, meaning);
+    }
+
+    /// Any duration, also zero.
+    static Setting<Duration> duration(String key, Duration byDefault, String meaning) {
+        return new Setting<>(key, SettingType.DURATION_LIKE_5_S, byDefault, meaning);
+    }
+
+    /// A whole number from 1 on.
+    static Setting<Integer> positive(String key, int byDefault, String meaning) {
+        return new Setting<>(key, SettingType.count(1), byDefault, meaning);
     }
 
     /// The setting called `key`, if there is one.

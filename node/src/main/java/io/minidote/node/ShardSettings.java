@@ -33,16 +33,12 @@ interface ShardSettings {
                     "the user as which this node logs in at other shards");
 
     Setting<Optional<Path>> SHARD_PASSWORD_FILE =
-            new Setting<>(
+            Setting.file(
                     "shard.password-file",
-                    SettingType.FILE,
-                    Optional.empty(),
                     "file with the password of `shard.user`; default: the password of the Redis port");
 
     Setting<Optional<Path>> SHARD_TLS_CA =
-            new Setting<>(
+            Setting.file(
                     "shard.tls.ca",
-                    SettingType.FILE,
-                    Optional.empty(),
                     "PEM file with the private authority of the other shards' Redis ports; default: `peer.tls.ca` if it has signed `redis.tls.certificate`, else the certificates in that file");
 }
