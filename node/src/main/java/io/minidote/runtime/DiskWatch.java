@@ -2,6 +2,7 @@ package io.minidote.runtime;
 
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFile;
+import io.minidote.storage.ForwardingFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -109,21 +110,10 @@ public final class DiskWatch {
         }
     }
 
-    private final class WatchedFile implements DiskFile {
-        private final DiskFile file;
+    private final class WatchedFile extends ForwardingFile {
 
         WatchedFile(DiskFile file) {
-            this.file = file;
-        }
-
-        @Override
-        public long size() throws IOException {
-            return file.size();
-        }
-
-        @Override
-        public int read(long at, ByteBuffer into) throws IOException {
-            return file.read(at, into);
+            super(file);
         }
 
         @Override
@@ -145,21 +135,6 @@ public final class DiskWatch {
             try (var _ = begin()) {
                 file.sync();
             }
-        }
-
-        @Override
-        public void hurry() {
-            file.hurry();
-        }
-
-        @Override
-        public void uncache(long at, long length) {
-            file.uncache(at, length);
-        }
-
-        @Override
-        public void close() throws IOException {
-            file.close();
         }
     }
 }

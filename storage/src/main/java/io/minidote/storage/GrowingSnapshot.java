@@ -7,9 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// A snapshot file whose complete chunks can be read while one thread writes further ones.
-final class GrowingSnapshot implements DiskFile {
+final class GrowingSnapshot extends ForwardingFile {
 
-    private final DiskFile file;
     private final String path;
     private final Runnable onChunk;
     private final List<SnapshotFormat.Extent> chunks = new ArrayList<>();
@@ -21,7 +20,7 @@ final class GrowingSnapshot implements DiskFile {
 
     /// @param onChunk runs on the writing thread when there are more chunks
     GrowingSnapshot(DiskFile file, String path, Runnable onChunk) {
-        this.file = file;
+        super(file);
         this.path = path;
         this.onChunk = onChunk;
         file.hurry();
@@ -72,27 +71,7 @@ final class GrowingSnapshot implements DiskFile {
         }
     }
 
-    @Override
-    public long size() throws IOException {
-        return file.size();
-    }
-
-    @Override
-    public int read(long at, ByteBuffer into) throws IOException {
-        return file.read(at, into);
-    }
-
-    @Override
-    public void sync() throws IOException {
-        file.sync();
-    }
-
     /// Written bytes stay in the cache until a [ChunkCursor] has read them.
     @Override
     public void uncache(long at, long length) {}
-
-    @Override
-    public void close() throws IOException {
-        file.close();
-    }
 }

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 ///
 /// A sync of the log waits for all writes that the disk has received before it. With one sync at
 /// the end of a segment or a snapshot, clients would wait until the whole file is written.
-final class IncrementalSync implements DiskFile {
+final class IncrementalSync extends ForwardingFile {
 
     /// Bytes between two syncs on a quick disk, which writes them in about a millisecond.
     private static final long SHORTEST_INTERVAL = 256 << 10;
@@ -27,7 +27,6 @@ final class IncrementalSync implements DiskFile {
     /// delay the file until the log has no room.
     private static final long LATEST_NANOS_PER_BYTE = 64;
 
-    private final DiskFile file;
     private final LongSupplier nanoTime;
     private long shortest = SHORTEST_INTERVAL;
     private long interval = SHORTEST_INTERVAL;
@@ -35,18 +34,8 @@ final class IncrementalSync implements DiskFile {
     private long quickest = Long.MAX_VALUE;
 
     IncrementalSync(DiskFile file, LongSupplier nanoTime) {
-        this.file = file;
+        super(file);
         this.nanoTime = nanoTime;
-    }
-
-    @Override
-    public long size() throws IOException {
-        return file.size();
-    }
-
-    @Override
-    public int read(long at, ByteBuffer into) throws IOException {
-        return file.read(at, into);
     }
 
     @Override
@@ -90,15 +79,5 @@ final class IncrementalSync implements DiskFile {
     public void hurry() {
         shortest = HURRIED_INTERVAL;
         interval = Math.max(interval, shortest);
-    }
-
-    @Override
-    public void uncache(long at, long length) {
-        file.uncache(at, length);
-    }
-
-    @Override
-    public void close() throws IOException {
-        file.close();
     }
 }
