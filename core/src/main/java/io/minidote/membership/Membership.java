@@ -327,7 +327,7 @@ public record Membership(
         return remaining().stream().allMatch(each -> floors.apply(each).get(leaver) >= cut);
     }
 
-    private NavigableMap<ReplicaId, Long> ceased(ReplicaId leaver) {
+    NavigableMap<ReplicaId, Long> ceased(ReplicaId leaver) {
         return leaving.getOrDefault(leaver, Collections.emptyNavigableMap());
     }
 

@@ -516,9 +516,7 @@ public final class RemovalDecision {
                             membership.remains(replica)
                                     ? Member.Standing.MEMBER
                                     : Member.Standing.LEAVING,
-                            membership
-                                    .leaving()
-                                    .getOrDefault(replica, Collections.emptyNavigableMap()),
+                            membership.ceased(replica),
                             membership.cut(replica),
                             heardAgo(replica),
                             behind(counted.apply(replica), delivered)));
@@ -538,10 +536,7 @@ public final class RemovalDecision {
     }
 
     private static long behind(VectorClock floor, VectorClock delivered) {
-        var behind = new long[1];
-        floor.lacking(delivered)
-                .forEach((replica, counter) -> behind[0] += counter - floor.get(replica));
-        return behind[0];
+        return delivered.total() - floor.meet(delivered).total();
     }
 
     private Optional<Duration> heardAgo(ReplicaId replica) {

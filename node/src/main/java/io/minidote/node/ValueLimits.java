@@ -109,7 +109,7 @@ final class ValueLimits {
                 ? bytes
                 : least(
                         bytes,
-                        half(configuration, Setting.LOG_SEGMENT_BYTES),
+                        set(configuration, Setting.LOG_SEGMENT_BYTES) / 2,
                         set(configuration, Setting.LIMIT_WINDOW),
                         set(configuration, Setting.LIMIT_TAIL),
                         set(configuration, Setting.LIMIT_WAITING));
@@ -124,10 +124,6 @@ final class ValueLimits {
                         set(configuration, Setting.LIMIT_INPUT),
                         set(configuration, Setting.LIMIT_CLIENT_OUTPUT),
                         set(configuration, Setting.LIMIT_OUTPUT));
-    }
-
-    private static long half(Configuration configuration, Setting<Long> setting) {
-        return configuration.isSet(setting) ? configuration.get(setting) / 2 : Long.MAX_VALUE;
     }
 
     private static long set(Configuration configuration, Setting<Long> setting) {

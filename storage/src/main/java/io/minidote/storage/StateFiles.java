@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Carries out the actions of state transfers, on files in the folder of the snapshots. The failure
@@ -139,13 +140,17 @@ public final class StateFiles {
     }
 
     private void send(Lane lane, long transfer, DiskWork work) {
+        run(lane, work, failed -> new Input.SendFailed(transfer, reason(failed)));
+    }
+
+    private void run(Lane lane, DiskWork work, Function<IOException, Input> failure) {
         host.run(
                 lane,
                 () -> {
                     try {
                         work.run();
                     } catch (IOException failed) {
-                        host.tell(new Input.SendFailed(transfer, reason(failed)));
+                        host.tell(failure.apply(failed));
                     }
                 });
     }
@@ -168,15 +173,7 @@ public final class StateFiles {
     }
 
     private void fetch(Lane lane, long of, DiskWork work) {
-        host.run(
-                lane,
-                () -> {
-                    try {
-                        work.run();
-                    } catch (IOException failed) {
-                        host.tell(failure(of, failed));
-                    }
-                });
+        run(lane, work, failed -> failure(of, failed));
     }
 
     private void open(Action.OpenState open) throws IOException {

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /// and one looks for unknown peers.
 public final class JGroupsLink implements Link {
 
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
+    static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
 
     private static final SecureRandom RANDOM = new SecureRandom();
 

@@ -1,5 +1,7 @@
 package io.minidote.link.tcp;
 
+import static io.minidote.link.tcp.JGroupsLink.LOG;
+
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import java.io.IOException;
@@ -9,8 +11,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Speaks to one peer: opens a connection, again and again, and empties its send queue into it.
 ///
@@ -19,8 +19,6 @@ import org.slf4j.LoggerFactory;
 /// time it has reached a certain age: TCP itself would take minutes to recover after a partition,
 /// since it retries ever more rarely.
 final class Outbound implements Runnable {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
 
     private static final long FIRST_PAUSE_NANOS = 50_000_000L;
     private static final long LONGEST_PAUSE_NANOS = 500_000_000L;

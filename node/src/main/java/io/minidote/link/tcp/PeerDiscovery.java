@@ -1,5 +1,7 @@
 package io.minidote.link.tcp;
 
+import static io.minidote.link.tcp.JGroupsLink.LOG;
+
 import io.minidote.link.Link;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
@@ -15,8 +17,6 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Looks for peers where the node was told to look, and asks which nodes are there.
 ///
@@ -24,8 +24,6 @@ import org.slf4j.LoggerFactory;
 /// otherwise, since other machines may stand behind them. Places of nodes that we hear are not
 /// asked. A slow answer may block this thread; no other thread waits for it.
 final class PeerDiscovery implements Runnable {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
 
     private static final long ROUND_MILLIS = 500;
 

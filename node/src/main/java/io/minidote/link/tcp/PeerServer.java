@@ -1,5 +1,7 @@
 package io.minidote.link.tcp;
 
+import static io.minidote.link.tcp.JGroupsLink.LOG;
+
 import io.minidote.link.HeapShortage;
 import io.minidote.link.Link;
 import io.minidote.link.tls.Tls;
@@ -19,8 +21,6 @@ import org.jgroups.logging.NoopLogImpl;
 import org.jgroups.stack.IpAddress;
 import org.jgroups.util.DefaultSocketFactory;
 import org.jgroups.util.DefaultThreadFactory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Listens for peers, and refuses strangers.
 ///
@@ -28,8 +28,6 @@ import org.slf4j.LoggerFactory;
 /// connections are only read. So a stranger cannot take the place of a peer by giving its address.
 /// The thread that accepts connections reads nothing, so a silent caller can't block it.
 final class PeerServer extends TcpServer {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
 
     /// Maximum time that a caller may stay connected without a hello.
     private static final long HELLO_NANOS = 2_000_000_000L;

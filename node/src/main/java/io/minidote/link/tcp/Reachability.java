@@ -1,5 +1,7 @@
 package io.minidote.link.tcp;
 
+import static io.minidote.link.tcp.JGroupsLink.LOG;
+
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import io.minidote.link.Unreachable;
@@ -15,16 +17,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Finds the addresses that keep this node and one peer apart.
 ///
 /// No message is needed for that. A node knows its own failed attempts. And a peer connects to each
 /// node that it has met, so if it stays silent, it fails at the address that this node gave it.
 final class Reachability {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
 
     /// A meeting counts for this many silences, which covers the longest pause of [PeerDiscovery].
     private static final int VALID_SILENCES = 4;

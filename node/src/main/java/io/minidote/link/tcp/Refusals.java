@@ -1,18 +1,16 @@
 package io.minidote.link.tcp;
 
+import static io.minidote.link.tcp.JGroupsLink.LOG;
+
 import io.minidote.link.Place;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The places that refused this node, and why; logged once for each place until it admits this
 /// node.
 final class Refusals {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
 
     /// How many places are remembered; the oldest is forgotten first.
     private static final int MAX_PLACES = 256;

@@ -1,14 +1,12 @@
 package io.minidote.link.tcp;
 
+import static io.minidote.link.tcp.JGroupsLink.LOG;
+
 import java.util.LinkedHashSet;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// Counts the connections we refused, and says so once for each place they came from.
 final class RejectedConnections {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
 
     /// How many places are remembered; the oldest is forgotten first, and may be logged again.
     private static final int MAX_PLACES = 256;

@@ -1,8 +1,9 @@
 package io.minidote.node.metrics;
 
+import static io.minidote.node.report.MembersReport.lacking;
+
 import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.broadcast.Findings;
-import io.minidote.clock.VectorClock;
 import io.minidote.eviction.EvictionPolicy;
 import io.minidote.link.LinkStatus;
 import io.minidote.membership.Member;
@@ -294,12 +295,6 @@ public record NodeMetrics(
                 .peers()
                 .forEach(peer -> values.put(peer.replica().name(), value.applyAsDouble(peer)));
         return values;
-    }
-
-    private static double lacking(VectorClock clock, VectorClock all) {
-        return clock.lacking(all).replicas().stream()
-                .mapToLong(origin -> all.get(origin) - clock.get(origin))
-                .sum();
     }
 
     private static void links(NodeStatistics node, MetricSink metrics) {

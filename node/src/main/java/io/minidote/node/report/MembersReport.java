@@ -223,10 +223,8 @@ public record MembersReport(
     }
 
     /// The number of updates in `all`, of any origin, that `clock` does not cover.
-    static long lacking(VectorClock clock, VectorClock all) {
-        return clock.lacking(all).replicas().stream()
-                .mapToLong(origin -> all.get(origin) - clock.get(origin))
-                .sum();
+    public static long lacking(VectorClock clock, VectorClock all) {
+        return all.total() - clock.meet(all).total();
     }
 
     /// The number of updates that `clock` does not cover, by origin, without zeros.

@@ -2,9 +2,7 @@ package io.minidote.node.report;
 
 import static io.minidote.runtime.Readable.bytes;
 
-import io.minidote.budget.MemoryBudget;
 import io.minidote.memory.MemoryGuard;
-import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
 
@@ -20,7 +18,7 @@ final class ProcessReport {
         values.put("tables", process.use().tables());
         values.put("old_versions", process.oldVersions());
         values.put("free_blocks", process.freeBlocks());
-        process.held().forEach((holder, held) -> values.put(name(holder), held));
+        process.held().forEach((holder, held) -> values.put(MembersReport.word(holder), held));
         values.put("buffers", process.use().buffers());
         values.put("jvm", process.use().jvm());
         values.put("paused_millis", process.paused().toMillis());
@@ -49,17 +47,13 @@ final class ProcessReport {
                                 : "");
     }
 
-    private static String name(MemoryBudget.Holder holder) {
-        return holder.name().toLowerCase(Locale.ROOT);
-    }
-
     /// The accounts that hold memory, in parentheses.
     private static String accounts(MemoryGuard.Report process) {
         var all = new StringJoiner(", ", " (", ")").setEmptyValue("");
         process.held()
                 .forEach((holder, held) -> {
                     if (held > 0) {
-                        all.add(name(holder).replace('_', ' ') + " " + bytes(held));
+                        all.add(MembersReport.word(holder).replace('_', ' ') + " " + bytes(held));
                     }
                 });
         return all.toString();
