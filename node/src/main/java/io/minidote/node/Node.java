@@ -33,7 +33,7 @@ import io.minidote.runtime.ChangeJournal;
 import io.minidote.runtime.FailoverGate;
 import io.minidote.runtime.Incarnation;
 import io.minidote.runtime.Loop;
-import io.minidote.runtime.NodeStorage;
+import io.minidote.runtime.MemoryStorage;
 import io.minidote.runtime.OpenCalls;
 import io.minidote.runtime.SteadyClock;
 import io.minidote.runtime.Subscribers;
@@ -41,6 +41,7 @@ import io.minidote.shard.ShardMap;
 import io.minidote.state.PointInTime;
 import io.minidote.state.Scope;
 import io.minidote.state.View;
+import io.minidote.storage.NodeStorage;
 import io.minidote.transaction.Announcement;
 import io.minidote.turn.PendingCall;
 import java.io.IOException;
@@ -119,7 +120,7 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         NullCheck.of(configuration, "configuration");
         NullCheck.of(network, "network");
         var replica = new ReplicaId(configuration.get(Setting.NODE_NAME), Incarnation.nonZero());
-        return open(configuration, new NodeStorage.InMemory(replica), network::link);
+        return open(configuration, new MemoryStorage(replica), network::link);
     }
 
     static Node open(

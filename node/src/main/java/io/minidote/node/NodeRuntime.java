@@ -22,11 +22,11 @@ import io.minidote.runtime.FailoverGate;
 import io.minidote.runtime.Incarnation;
 import io.minidote.runtime.Loop;
 import io.minidote.runtime.Mailbox;
-import io.minidote.runtime.NodeStorage;
 import io.minidote.runtime.RuntimeOptions;
 import io.minidote.runtime.SteadyClock;
 import io.minidote.runtime.Subscribers;
 import io.minidote.state.View;
+import io.minidote.storage.NodeStorage;
 import io.minidote.storage.UnusableDirectory;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,7 +37,7 @@ import java.util.function.Function;
 
 /// The components of a node that exist once its data has been read: storage, link, mailbox, and the
 /// loop with its thread.
-final class NodeRuntime implements RunningReplica, AutoCloseable {
+final class NodeRuntime implements AutoCloseable {
 
     /// Scripts run on the thread that writes, and may call functions 20,000 deep. Only what is used
     /// takes memory.
@@ -159,13 +159,12 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
         return shard.isPresent() && !shard.get().isConfirmed();
     }
 
-    @Override
-    public View view() {
+    View view() {
         return loop.gateway().view();
     }
 
-    @Override
-    public boolean isComplete() {
+    /// Whether it has joined and may serve, as far as its own shard is concerned.
+    boolean isComplete() {
         return loop.gateway().serving() instanceof Serving.Yes;
     }
 
@@ -180,13 +179,12 @@ final class NodeRuntime implements RunningReplica, AutoCloseable {
                 : serving;
     }
 
-    @Override
-    public Instant deadline(Duration patience) {
+    Instant deadline(Duration patience) {
         return clock.now().plus(patience);
     }
 
-    @Override
-    public void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
+    /// Queues a request that is no update of a client, and wakes the loop.
+    void ask(Consumer<Response> answer, Function<CallId, Input.Request> request) {
         RequestQueue.ask(this, answer, request);
     }
 

@@ -45,7 +45,7 @@ public final class OwnShard {
 
     private final ShardMap map;
     private final String identity;
-    private final RunningReplica replica;
+    private final NodeRuntime replica;
 
     /// By the names of the other shards.
     private final Map<String, ShardReport> reports = new ConcurrentHashMap<>();
@@ -55,7 +55,7 @@ public final class OwnShard {
 
     /// @param getsReports false for an embedded node, which does not compare its map with other
     ///   shards
-    OwnShard(ShardMap map, RunningReplica replica, boolean getsReports) {
+    OwnShard(ShardMap map, NodeRuntime replica, boolean getsReports) {
         this.map = map;
         this.replica = replica;
         identity = map.identity(map.own());

@@ -15,8 +15,8 @@ import io.minidote.node.report.ReissueProgress;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.runtime.Divergence;
-import io.minidote.runtime.NodeStorage;
 import io.minidote.storage.Disk;
+import io.minidote.storage.NodeStorage;
 import io.minidote.storage.OperationLog;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
@@ -51,7 +51,7 @@ final class UpdateReissuer implements Runnable {
     private static final Duration WARN_EVERY = Duration.ofMinutes(1);
 
     private final NodeStorage storage;
-    private final RunningReplica replica;
+    private final NodeRuntime replica;
     private final MemoryGuard memory;
     private final BlockingQueue<ReplicaId> waiting = new LinkedBlockingQueue<>();
 
@@ -64,7 +64,7 @@ final class UpdateReissuer implements Runnable {
 
     /// Begins with the archived data, unless the newest archive is marked as finished: then all
     /// are.
-    UpdateReissuer(NodeStorage storage, RunningReplica replica, MemoryGuard memory)
+    UpdateReissuer(NodeStorage storage, NodeRuntime replica, MemoryGuard memory)
             throws IOException {
         this.memory = memory;
         this.storage = storage;

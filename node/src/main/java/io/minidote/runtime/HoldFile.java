@@ -5,6 +5,7 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.membership.LevelHold;
 import io.minidote.replica.Input;
 import io.minidote.storage.DataDirectory;
+import io.minidote.storage.NodeStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

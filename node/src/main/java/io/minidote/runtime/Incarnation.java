@@ -5,6 +5,7 @@ import io.minidote.engine.Replica;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.state.SavedState;
 import io.minidote.storage.CorruptFile;
+import io.minidote.storage.NodeStorage;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Progress;
 import io.minidote.storage.Snapshots;

@@ -7,6 +7,7 @@ import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.SavedState;
+import io.minidote.storage.NodeStorage;
 import io.minidote.storage.StateFiles;
 import io.minidote.turn.Mail;
 import io.minidote.turn.PendingCall;

@@ -3,6 +3,7 @@ package io.minidote.runtime;
 import io.minidote.link.Link;
 import io.minidote.replica.Input;
 import io.minidote.replica.Status;
+import io.minidote.storage.NodeStorage;
 import io.minidote.storage.OperationLog;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,11 @@
 package io.minidote.node;
 
 import io.minidote.clock.ReplicaId;
-import io.minidote.runtime.NodeStorage;
+import io.minidote.runtime.MemoryStorage;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFile;
 import io.minidote.storage.DiskFull;
+import io.minidote.storage.NodeStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -16,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 /// The storage of a node whose disk can be filled up, and can break.
 final class FaultyStorage implements NodeStorage {
 
-    private final NodeStorage.InMemory storage;
+    private final MemoryStorage storage;
     private FaultyDisk log;
     private FaultyDisk snapshots;
 
@@ -37,7 +38,7 @@ final class FaultyStorage implements NodeStorage {
     volatile CompletableFuture<Void> maySync = CompletableFuture.completedFuture(null);
 
     FaultyStorage(String name) {
-        storage = new NodeStorage.InMemory(new ReplicaId(name, 1));
+        storage = new MemoryStorage(new ReplicaId(name, 1));
         wrap();
     }
 

@@ -9,7 +9,6 @@ import io.minidote.link.MemoryNetwork;
 import io.minidote.replica.Change;
 import io.minidote.replica.Response;
 import io.minidote.runtime.Incarnation;
-import io.minidote.runtime.NodeStorage;
 import io.minidote.storage.DataDirectory;
 import io.minidote.storage.SyncMode;
 import java.io.IOException;
@@ -86,7 +85,7 @@ class StartUpMeasurement {
     }
 
     private static void start(Path data) throws IOException {
-        try (var storage = new NodeStorage.OnDisk(DataDirectory.open(data, "a", 1))) {
+        try (var storage = DataDirectory.open(data, "a", 1)) {
             var incarnation =
                     Incarnation.recover(1, storage, CONFIGURATION.runtime(new Eviction()), _ -> {});
             incarnation.log().close();

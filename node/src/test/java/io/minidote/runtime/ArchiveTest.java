@@ -30,7 +30,7 @@ class ArchiveTest {
                         Configuration.defaults()
                                 .with(Setting.NODE_NAME, "a")
                                 .with(Setting.LOG_HISTORY_TIME, HISTORY));
-        var storage = new NodeStorage.InMemory(new ReplicaId("a", 1));
+        var storage = new MemoryStorage(new ReplicaId("a", 1));
         var incarnation = Incarnation.recover(1, storage, options, _ -> {});
         var failures = new ArrayList<Throwable>();
         var archive =

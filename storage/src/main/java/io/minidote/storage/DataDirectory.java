@@ -1,7 +1,6 @@
 package io.minidote.storage;
 
 import io.minidote.clock.ReplicaId;
-import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -20,7 +19,10 @@ import java.util.regex.Pattern;
 /// directory was made. A copied, restored or moved directory has others. It must not continue as
 /// the same replica, or one dot would name two events. Then the caller requests a new identity by
 /// [#renew].
-public final class DataDirectory implements Closeable {
+///
+/// While a node runs with a weak `log.sync`, the folder holds a file `unsynced`. A start that finds
+/// it knows that the last run did not stop cleanly, whatever is configured now.
+public final class DataDirectory implements NodeStorage {
 
     /// The state of the directory when it was opened.
     public enum State {
@@ -36,13 +38,17 @@ public final class DataDirectory implements Closeable {
     /// it.
     private static final Pattern HOLD = Pattern.compile("(?i)[.]?hold[-_. ]?level([.]txt)?\\s*");
 
+    private static final String UNSYNCED = "unsynced";
+
     private final Path folder;
+    private final Disk files;
     private final DirectoryLock lock;
     private final State state;
     private final Succession succession;
 
     private DataDirectory(Path folder, DirectoryLock lock, State state, Succession succession) {
         this.folder = folder;
+        files = FileDisk.in(folder);
         this.lock = lock;
         this.state = state;
         this.succession = succession;
@@ -152,34 +158,37 @@ public final class DataDirectory implements Closeable {
 
     /// Makes the data that of a new replica with the same name on this machine. The last one is
     /// listed among the earlier ones.
+    @Override
     public void renew(long incarnation) throws IOException {
         succession.renew(incarnation, machine(), inode(folder));
     }
 
     /// Archives the data, and begins a new replica with the same name and without data: see
     /// [Succession#setAside].
+    @Override
     public void setAside(long incarnation) throws IOException {
         succession.setAside(incarnation, machine(), inode(folder));
     }
 
-    /// The archived log of an earlier replica, for reading only; empty if it does not exist.
+    @Override
     public Optional<Disk> logAside(ReplicaId earlier) {
         var log = folder.resolve(Succession.logAside(earlier));
         return Files.isDirectory(log) ? Optional.of(FileDisk.readOnly(log)) : Optional.empty();
     }
 
-    /// The earlier replicas of this directory, the latest last.
+    @Override
     public List<ReplicaId> earlier() {
         return identity().earlier();
     }
 
-    /// The earlier replicas with archived data, the latest last.
+    @Override
     public List<ReplicaId> setAside() {
         return identity().earlier().stream().filter(each -> logAside(each).isPresent()).toList();
     }
 
     /// The folder with the archived data of an earlier replica.
-    public Disk aside(ReplicaId earlier) {
+    @Override
+    public Disk notesOn(ReplicaId earlier) {
         return FileDisk.in(folder.resolve(Succession.place(earlier)));
     }
 
@@ -187,6 +196,7 @@ public final class DataDirectory implements Closeable {
         return state;
     }
 
+    @Override
     public ReplicaId replica() {
         return identity().replica();
     }
@@ -195,18 +205,42 @@ public final class DataDirectory implements Closeable {
         return succession.identity();
     }
 
-    public Path folder() {
-        return folder;
+    @Override
+    public Optional<Path> folder() {
+        return Optional.of(folder);
     }
 
-    /// The folder of the operation log.
+    @Override
     public Disk log() {
         return succession.log();
     }
 
-    /// The folder of the snapshots.
+    @Override
     public Disk snapshots() {
         return succession.snapshots();
+    }
+
+    @Override
+    public void mayLose(boolean lose) throws IOException {
+        if (lose && !mayHaveLost()) {
+            files.create(UNSYNCED, 0).close();
+            files.sync();
+        } else if (!lose) {
+            stoppedCleanly();
+        }
+    }
+
+    @Override
+    public boolean mayHaveLost() throws IOException {
+        return files.list().contains(UNSYNCED);
+    }
+
+    @Override
+    public void stoppedCleanly() throws IOException {
+        if (mayHaveLost()) {
+            files.delete(UNSYNCED);
+            files.sync();
+        }
     }
 
     @Override

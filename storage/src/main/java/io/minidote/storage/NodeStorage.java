@@ -1,0 +1,68 @@
+package io.minidote.storage;
+
+import io.minidote.clock.ReplicaId;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// The location and the owner of a node's data.
+public interface NodeStorage extends Closeable {
+
+    /// The replica to which the data belongs.
+    ReplicaId replica();
+
+    /// Gives the data to a new replica of the same name.
+    void renew(long incarnation) throws IOException;
+
+    /// Archives the data and starts a new replica of the same name without data. Log and snapshots
+    /// must be closed.
+    void setAside(long incarnation) throws IOException;
+
+    /// The replicas to which the data belonged before, the latest last.
+    List<ReplicaId> earlier();
+
+    /// The replicas whose data is archived, the latest last.
+    List<ReplicaId> setAside();
+
+    /// Why this node should not found a cluster. An empty cluster would get the archived updates of
+    /// this node, but neither its removals nor the updates of other nodes.
+    ///
+    /// @param log the open log. Unlike the published view, it shows the data before the first turn
+    default Optional<String> objectionToFounding(OperationLog log) {
+        var archived = setAside();
+        if (archived.isEmpty() || log.appended() > 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                ("a new cluster would repeat only this node's own writes, and bring deleted keys"
+                                + " back. If no member is left, stop this node, and start it with"
+                                + " --new-replica --found on a copy of %s. `minidote admin found"
+                                + " --force` creates a new cluster anyway")
+                        .formatted(notesOn(archived.getLast()).path("")));
+    }
+
+    /// The archived log of an earlier replica, for reading only; empty if it has been deleted.
+    Optional<Disk> logAside(ReplicaId earlier);
+
+    /// Where it is noted what became of a replica that was [#setAside].
+    Disk notesOn(ReplicaId earlier);
+
+    Disk log();
+
+    Disk snapshots();
+
+    /// The folder on disk; empty if the data is in memory only.
+    Optional<Path> folder();
+
+    /// Notes before the first append whether a power loss may lose acknowledged updates. If so, the
+    /// replica may continue under its id only after [#stoppedCleanly].
+    void mayLose(boolean lose) throws IOException;
+
+    /// Whether the last run may have lost acknowledged updates.
+    boolean mayHaveLost() throws IOException;
+
+    /// Notes that everything is on disk and the log is closed.
+    void stoppedCleanly() throws IOException;
+}
