@@ -42,10 +42,7 @@ final class PeerReports {
     final SiteReports sites;
     final RelayedReports relayed;
 
-    /// The names of the peers that the link has a connection to.
-
     private Instant nextHello = Instant.EPOCH;
-
     private Instant nextReport = Instant.EPOCH;
     private Instant nextLook = Instant.EPOCH;
     private Instant nextContacts = Instant.EPOCH;

@@ -223,16 +223,16 @@ final class StrongHandler implements Writer.StrongPath {
         /// The calls have happened and can't run again, so here the writer waits for the relief.
         private boolean fits() {
             var room = context.state.layout().fits();
-            if (room.test(bytes)) {
-                return true;
-            }
-            var relief = context.shortage.relief;
-            if (relief == null) {
-                return false;
-            }
+            var ofOthers = context.shortage.relief; // it may wait for a snapshot
             context.shortage.relief = null;
-            relief.run();
-            return room.test(bytes);
+            var fits = room.test(bytes);
+            var own = context.shortage.relief;
+            if (own != null) {
+                own.run();
+                fits = room.test(bytes);
+            }
+            context.shortage.relief = ofOthers;
+            return fits;
         }
     }
 

@@ -1,18 +1,21 @@
 package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.minidote.base.Bytes;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.store.Layout;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Long strong calls at replicas with a full heap. The leader is a.
 class StrongMemoryTest extends StrongScenario {
 
-    private static final ThreadLocal<Boolean> HAS_ROOM = ThreadLocal.withInitial(() -> false);
+    private static final ThreadLocal<BooleanSupplier> HAS_ROOM =
+            ThreadLocal.withInitial(() -> () -> false);
 
     StrongMemoryTest() {
         super(full());
@@ -20,7 +23,8 @@ class StrongMemoryTest extends StrongScenario {
 
     private static Cluster full() {
         var cluster = Cluster.running("a", "b", "c");
-        cluster.layout = Layout.TINY.within(bytes -> bytes < 1 << 20 || HAS_ROOM.get());
+        cluster.layout =
+                Layout.TINY.within(bytes -> bytes < 1 << 20 || HAS_ROOM.get().getAsBoolean());
         cluster.machines.values().forEach(Cluster.Machine::restart);
         cluster.settle();
         return cluster;
@@ -65,12 +69,16 @@ class StrongMemoryTest extends StrongScenario {
     void garbageDropsNoReplies() {
         evaluate(_ -> new Intent.Outcome.Done(Bytes.of("v".repeat(1 << 20))));
         var answer = send(a, Stream.generate(() -> "get").limit(17).toArray(String[]::new));
-        a.replica.shortage().relief = () -> HAS_ROOM.set(true);
+        var shortage = a.replica.shortage();
+        Runnable ofOthers = () -> fail("the writer has waited for another request's relief");
+        shortage.relief = ofOthers;
+        HAS_ROOM.set(() -> shortage.report(() -> HAS_ROOM.set(() -> true)));
         try {
             pass(500);
         } finally {
             HAS_ROOM.remove();
         }
         assertThat(answer.get().replaceAll("v+", "v")).isEqualTo("v ".repeat(16) + "v");
+        assertThat(shortage.relief).isSameAs(ofOthers);
     }
 }

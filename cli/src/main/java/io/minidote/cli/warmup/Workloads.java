@@ -24,7 +24,7 @@ public final class Workloads {
     private static final int CLIENTS = 8;
     private static final int PIPELINE = 4;
 
-    /// Three nodes then get 2,000 pipelines in all, which suffices for a profile.
+    /// Three nodes then get over 2,000 batches in all, which suffices for a profile.
     private static final int ROUNDS = 6;
 
     /// The steps of each workload. `#` is a random number below 10,000, `$` a short value and `&` a
