@@ -32,6 +32,7 @@ class NodeProcessTest {
                         "-XX:MaxRAM=",
                         "-XX:TieredStopAtLevel=",
                         "-XX:MaxDirectMemorySize=",
+                        "-XX:CompileCommand=",
                         "-XX:AOTConfiguration=",
                         "-XX:AOTMode=");
         assertThat(NodeProcess.isHandedOn("-XX:-AOTReplayTraining")).isFalse();
