@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /// [#renew].
 ///
 /// While a node runs with a weak `log.sync`, the folder holds a file `unsynced`. A start that finds
-/// it knows that the last run did not stop cleanly, whatever is configured now.
+/// it knows that the last run did not stop cleanly, also if `log.sync` has changed since.
 public final class DataDirectory implements NodeStorage {
 
     /// The state of the directory when it was opened.
