@@ -3,8 +3,28 @@ package io.minidote.budget;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The writer's lack of memory. The writer never waits for a collection or a snapshot: another
-/// thread runs that _relief_, and the work is refused for now.
+/// Lets the writer, the thread that steps the replica, handle a lack of memory without waiting. All
+/// clients would wait with it.
+///
+/// - A _shortage_ is a claim of the writer that does not fit into the [MemoryBudget] now.
+/// - A _relief_ is a task that may free memory: it collects garbage, and may wait for the end of a
+///   snapshot. That can take seconds, so another thread runs it.
+/// - _Work_ is one attempt to run a request, from [#begin] to [#end].
+/// - A _withdrawal_ takes the request back, so that it runs again after the relief. It returns the
+///   [Fate] of the work.
+///
+/// Example: an `HSET` needs 50 MB, and garbage fills the heap. The budget refuses the claim, and
+/// passes a relief to [#report]. The withdrawal postpones the request. [#end] returns true, so the
+/// writer drops the draft and serves other clients. After the turn, another thread runs the relief.
+/// Then the `HSET` runs again. If it still does not fit, its client gets the refusal.
+///
+/// Invariants:
+///
+/// - Only the writer uses this object.
+/// - The first shortage of an attempt decides its fate. The withdrawal runs at most once.
+/// - Postponed work has left a [#relief], and its result is dropped. So the work must have no
+///   effect outside its draft before [#end].
+/// - A shortage outside any work postpones nothing. It only requests a relief.
 public final class Shortage {
 
     /// The consequence of a shortage for the work that has it.
@@ -20,7 +40,7 @@ public final class Shortage {
     /// The relief that no thread has taken yet.
     public @Nullable Runnable relief;
 
-    /// Whether a thread was running one in the latest turn.
+    /// Whether a thread was running a relief in the latest turn.
     public boolean isRelieving;
 
     private @Nullable Supplier<Fate> withdrawal;
@@ -33,7 +53,7 @@ public final class Shortage {
 
     /// Precedes work that can run again.
     ///
-    /// @param withdrawal arranges that at its first shortage, if it can
+    /// @param withdrawal runs at the first shortage, and postpones the work if that is possible
     public void begin(Supplier<Fate> withdrawal) {
         this.withdrawal = withdrawal;
     }

@@ -34,11 +34,37 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of a set, a sorted set or a map: an immutable map whose values are bytes in a
-/// [ByteTree], in the order of their [places][PersistentMap#place].
+/// [ByteTree].
 ///
 /// An update finds one entry, decodes it, applies the rule of its type, and encodes it. Concurrent
-/// values, increments and removals that are not yet stable only make an entry longer. The traces of
-/// a large reset are entries too, but lie beside the tree: see [HiddenTraces].
+/// values, increments and removals that are not yet stable only make an entry longer.
+///
+/// This package uses these words:
+///
+/// - The _place_ of a key is a hash of it: see [PersistentMap#place]. The tree is ordered by
+///   places, so a scan can continue from a number.
+/// - The _form_ is the [EntryForm], which encodes the keys and values of one data type.
+/// - A _reset_ removes all entries that its issuer has seen, as `DEL` does. Its dot and clock
+///   identify most of them. It must _name_ the others in its effect, such as a counter, with the
+///   totals that it undoes.
+/// - A _trace_ is the rest of a removed entry. Clients don't see it. It is kept until the removal
+///   is stable, because a concurrent update of the entry may still arrive.
+/// - A _living_ entry is any entry that is not a trace.
+/// - A _hidden_ entry is a trace that lies outside the tree: see [HiddenTraces].
+/// - An entry _awaits_ a dot if it can drop metadata once that dot is stable.
+///
+/// Example: a hash has the field `visits`, which replica a has incremented to 5. Replica b deletes
+/// the field. The entry becomes a trace that says "5 of a are undone", and awaits the dot of the
+/// deletion. Meanwhile a has added 1. When that update arrives, the entry is living again, with the
+/// value 1. Without such an update, the entry is dropped when the deletion is stable.
+///
+/// Invariants:
+///
+/// - A key has at most one entry: in the tree, or among the hidden entries.
+/// - No entry has the value [EntryForm#nothing].
+/// - [#large], [#waits], [#bound], [#living] and [#traces] describe the entries of the tree only.
+/// - Equality depends only on keys and values. It does not depend on where an entry lies, or on the
+///   numbers and the base that encode it.
 public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed>
         implements Weighed {
 
@@ -56,18 +82,23 @@ public final class EntryMap<K extends Comparable<K> & Weighed, V extends Weighed
     /// The replicas that the entries name. They never change.
     final ReplicaNumbers numbers;
 
+    /// The counter and the time from which entries count theirs.
     final EntryBase base;
 
     /// The [large][EntryForm#isLarge] values. Their entries end behind the key.
     final PersistentMap<K, V> large;
 
+    /// The keys of the tree, by the dots that they await.
     final Waits<K> waits;
+
+    /// The earliest awaited dot of each replica, including those of hidden entries.
     private final DotSet awaited;
 
-    /// Only methods that say so leave them out. No index knows them.
+    /// A method includes these entries unless its comment says otherwise.
     final HiddenTraces<K, V> hidden;
 
-    /// Null in a small map from a record, which is quickly searched instead.
+    /// Tells a reset which entries it must read. It is null in a small map that was read from a
+    /// record, because a search of all its entries is quick.
     private final @Nullable EntryBound bound;
 
     /// A copy of the entries that are no [traces][EntryForm#isTrace]; null unless most entries are

@@ -14,20 +14,39 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
-/// The entries of an [EntryMap] that lie in [layers][TraceLayer] instead of its tree. A key is in
-/// one of these at most. An entry leaves its layer when an update changes it.
+/// The traces that a large reset has left in an [EntryMap], kept outside its tree. They let a full
+/// node delete a large collection: writing a trace for each entry would need memory before any is
+/// freed. [EntryMap] explains _trace_, _reset_ and _place_.
+///
+/// - A _layer_ ([TraceLayer]) is the tree as it was before one reset, together with a _rule_. The
+///   rule computes the trace from an old entry whenever that entry is read.
+/// - A trace is _hidden_ while it lies in a layer. This concerns only its storage: clients see no
+///   trace, wherever it lies.
+/// - A _sweep_ searches a layer, in steps, for traces that await a stable dot. It replaces the
+///   index that the entries of the tree have.
+///
+/// Example: `DEL` removes a hash with a million counters. Its tree becomes a layer, and the map
+/// continues with an empty tree. A concurrent `HINCRBY` of one field arrives later. It finds the
+/// trace of that field in the layer, and moves the entry to the new tree. When the deletion is
+/// stable, the layer is dropped in one step.
+///
+/// Invariants:
+///
+/// - A key is in at most one layer, and then not in the tree.
+/// - The rule of a layer gives a trace for each of its entries.
+/// - A layer never gains an entry. An entry leaves it when an update changes that entry.
+/// - No layer is empty.
 public final class HiddenTraces<K extends Comparable<K> & Weighed, V extends Weighed>
         implements Weighed {
 
-    /// Fewer traces get no layer.
+    /// The minimum number of traces for which a reset makes a layer.
     public static final int FROM = 1_024;
 
-    /// A layer with its reader, rule and clock.
+    /// The bytes of a layer without its tree.
     private static final long LAYER_WEIGHT = 400;
 
     private static final HiddenTraces<?, ?> NONE = new HiddenTraces<Bytes, Weighed>(List.of());
 
-    /// None is empty.
     final List<TraceLayer<K, V>> layers;
 
     private final int size;
