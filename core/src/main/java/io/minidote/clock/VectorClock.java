@@ -194,6 +194,11 @@ public final class VectorClock {
         return clocks.stream().reduce(VectorClock::meet).orElse(EMPTY);
     }
 
+    /// The number of events in `other` that are missing here, of all replicas together.
+    public long eventsLacking(VectorClock other) {
+        return other.total() - meet(other).total();
+    }
+
     /// What of `other` is missing here: for each replica with too few events, how many `other` has.
     public VectorClock lacking(VectorClock other) {
         if (covers(other)) {

@@ -88,6 +88,7 @@ class VectorClockTest {
                     .isEqualTo(join.equals(x))
                     .isEqualTo(meet.equals(y));
             assertThat(x.join(x.lacking(y))).isEqualTo(join);
+            assertThat(x.eventsLacking(y)).isEqualTo(join.total() - x.total());
         }
     }
 

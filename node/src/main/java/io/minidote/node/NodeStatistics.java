@@ -2,7 +2,7 @@ package io.minidote.node;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.link.LinkStatus;
-import io.minidote.node.report.MembersReport;
+import io.minidote.node.report.Departure;
 import io.minidote.node.report.PeerBacklog;
 import io.minidote.node.report.SitesReport;
 import io.minidote.node.report.StatusReport;
@@ -117,7 +117,7 @@ public record NodeStatistics(
 
     /// Whether a node has left, or was forgotten or expelled. `nodes` may still name it.
     public boolean hasDeparted(String name) {
-        return MembersReport.departure(replica, name).isPresent();
+        return Departure.of(replica, name).isPresent();
     }
 
     /// The backlog of each peer, by its name.

@@ -3,7 +3,7 @@ package io.minidote.runtime;
 import java.time.Duration;
 import java.util.Locale;
 
-/// Quantities for people: short, with a unit, and few digits.
+/// Values as reports show them to people. A quantity has a unit and few digits.
 public final class Readable {
 
     private static final String[] SIZES = {"B", "KiB", "MiB", "GiB", "TiB"};
@@ -42,6 +42,11 @@ public final class Readable {
     /// `1,234,567`.
     public static String count(long number) {
         return say("%,d", number);
+    }
+
+    /// The name of a constant in lower case, such as `leaving`.
+    public static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT);
     }
 
     private static String say(String format, Object... values) {

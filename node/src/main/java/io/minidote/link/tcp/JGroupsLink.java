@@ -1,6 +1,7 @@
 package io.minidote.link.tcp;
 
 import static io.minidote.link.HeapShortage.outlasting;
+import static io.minidote.link.LinkLog.LOG;
 
 import io.minidote.base.Bytes;
 import io.minidote.link.LineOptions;
@@ -27,8 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The real link: TCP between nodes, on the connections of JGroups.
 ///
@@ -39,8 +38,6 @@ import org.slf4j.LoggerFactory;
 /// a sending thread, each incoming connection a receiving one; one thread watches the time for all,
 /// and one looks for unknown peers.
 public final class JGroupsLink implements Link {
-
-    static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
 
     private static final SecureRandom RANDOM = new SecureRandom();
 

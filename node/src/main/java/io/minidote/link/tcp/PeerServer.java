@@ -1,6 +1,6 @@
 package io.minidote.link.tcp;
 
-import static io.minidote.link.tcp.JGroupsLink.LOG;
+import static io.minidote.link.LinkLog.LOG;
 
 import io.minidote.link.HeapShortage;
 import io.minidote.link.Link;

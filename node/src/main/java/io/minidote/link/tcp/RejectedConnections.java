@@ -1,6 +1,6 @@
 package io.minidote.link.tcp;
 
-import static io.minidote.link.tcp.JGroupsLink.LOG;
+import static io.minidote.link.LinkLog.LOG;
 
 import java.util.LinkedHashSet;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,5 +1,7 @@
 package io.minidote.link.tcp;
 
+import static io.minidote.link.LinkLog.LOG;
+
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import com.github.luben.zstd.ZstdOutputStreamNoFinalizer;
 import io.minidote.base.Bytes;
@@ -7,7 +9,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import org.slf4j.LoggerFactory;
 
 /// The compression of one connection: one zstd stream, flushed after each frame, so that a frame
 /// can refer to the content of earlier ones.
@@ -33,10 +34,9 @@ final class Zstd {
                 new Packer().close();
                 return true;
             } catch (IOException | LinkageError | RuntimeException missing) {
-                LoggerFactory.getLogger("io.minidote.link.JGroupsLink")
-                        .warn(
-                                "links to peers are not compressed: the library zstd-jni does not load ({}). It is unpacked into java.io.tmpdir, which must be writable and allow execution; peer.compression = off avoids this warning",
-                                missing.toString().lines().findFirst().orElse(""));
+                LOG.warn(
+                        "links to peers are not compressed: the library zstd-jni does not load ({}). It is unpacked into java.io.tmpdir, which must be writable and allow execution; peer.compression = off avoids this warning",
+                        missing.toString().lines().findFirst().orElse(""));
                 return false;
             }
         }

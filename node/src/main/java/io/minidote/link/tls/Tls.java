@@ -1,5 +1,7 @@
 package io.minidote.link.tls;
 
+import static io.minidote.link.LinkLog.LOG;
+
 import io.minidote.base.Excerpt;
 import io.minidote.link.TlsFiles;
 import io.minidote.link.UnusableTls;
@@ -15,8 +17,6 @@ import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /// The certificate and the authorities that connections are secured with: those between peers, in
 /// which each side shows a certificate, or those of clients.
@@ -24,8 +24,6 @@ import org.slf4j.LoggerFactory;
 /// The files are read at the start, and again when they have changed. New connections use what they
 /// have then; existing ones stay.
 public final class Tls {
-
-    private static final Logger LOG = LoggerFactory.getLogger("io.minidote.link.JGroupsLink");
 
     private static final String REDIS_CERTIFICATE = "redis.tls.certificate";
 

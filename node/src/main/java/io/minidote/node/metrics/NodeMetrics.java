@@ -1,7 +1,5 @@
 package io.minidote.node.metrics;
 
-import static io.minidote.node.report.MembersReport.lacking;
-
 import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.broadcast.Findings;
 import io.minidote.eviction.EvictionPolicy;
@@ -245,12 +243,12 @@ public record NodeMetrics(
                 "minidote_member_lag_updates",
                 "Updates that are visible here and that a member lacks.",
                 MEMBER,
-                ofPeers(node, peer -> lacking(peer.clock(), shown)));
+                ofPeers(node, peer -> peer.clock().eventsLacking(shown)));
         metrics.gauge(
                 "minidote_member_ahead_updates",
                 "Updates that a member has and that are not visible here.",
                 MEMBER,
-                ofPeers(node, peer -> lacking(shown, peer.clock())));
+                ofPeers(node, peer -> shown.eventsLacking(peer.clock())));
         var unconfirmed = new TreeMap<String, Number>();
         var heard = new TreeMap<String, Number>();
         for (var member : replica.members()) {
@@ -273,7 +271,7 @@ public record NodeMetrics(
         metrics.gauge(
                 "minidote_unstable_updates",
                 "Updates that are not yet confirmed by all members.",
-                lacking(replica.stable(), shown));
+                replica.stable().eventsLacking(shown));
         var ahead = new TreeMap<String, Number>();
         replica.clocks().ahead().forEach((of, by) -> ahead.put(of.name(), seconds(by)));
         metrics.gauge(

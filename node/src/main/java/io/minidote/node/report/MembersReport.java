@@ -9,17 +9,16 @@ import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
+import io.minidote.runtime.Readable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 
 /// The replicas and nodes of a cluster as one node sees them: a section of its [StatusReport].
 ///
@@ -101,7 +100,7 @@ public record MembersReport(
                         && known.isPresent()
                         && known.get().clock().isEmpty()
                         && !replica.persisted().isEmpty();
-        return isLoading ? JOINING : word(member.standing());
+        return isLoading ? JOINING : Readable.word(member.standing());
     }
 
     /// A node that the link knows by name, and of which no replica is known.
@@ -109,32 +108,11 @@ public record MembersReport(
         return new Other(
                 name,
                 Optional.empty(),
-                departure(replica, name).orElse("unknown"),
+                Departure.of(replica, name).map(Readable::word).orElse("unknown"),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(counts));
-    }
-
-    /// The way in which a node has gone from the cluster; empty if it is or never was a member.
-    public static Optional<String> departure(Status replica, String name) {
-        var membership = replica.membership();
-        Predicate<ReplicaId> isNamed = id -> id.name().equals(name);
-        if (membership.remaining().stream().anyMatch(isNamed)) {
-            return Optional.empty();
-        }
-        if (replica.faults().banned().contains(name)) {
-            return Optional.of("expelled");
-        }
-        if (membership.ended().stream().anyMatch(isNamed)) {
-            return Optional.of("left");
-        }
-        return Optional.of("forgotten")
-                .filter(_ -> membership.retired().keySet().stream().anyMatch(isNamed));
-    }
-
-    static String word(Enum<?> value) {
-        return value.name().toLowerCase(Locale.ROOT);
     }
 
     private Optional<PeerState> known(ReplicaId id) {
@@ -183,8 +161,8 @@ public record MembersReport(
                 });
         other.known()
                 .ifPresent(peer -> {
-                    values.put("lacks_updates", lacking(peer.clock(), replica.persisted()));
-                    values.put("ahead_updates", lacking(replica.persisted(), peer.clock()));
+                    values.put("lacks_updates", peer.clock().eventsLacking(replica.persisted()));
+                    values.put("ahead_updates", replica.persisted().eventsLacking(peer.clock()));
                     values.put("lacks_updates_of", lackingByOrigin(peer.clock()));
                     values.put("unacknowledged_bytes", peer.unacknowledged());
                 });
@@ -220,11 +198,6 @@ public record MembersReport(
         var ceased = new LinkedHashMap<String, Object>();
         member.ceased().forEach((by, upTo) -> ceased.put(by.toString(), upTo));
         return ceased;
-    }
-
-    /// The number of updates in `all`, of any origin, that `clock` does not cover.
-    public static long lacking(VectorClock clock, VectorClock all) {
-        return all.total() - clock.meet(all).total();
     }
 
     /// The number of updates that `clock` does not cover, by origin, without zeros.

@@ -1,6 +1,7 @@
 package io.minidote.node.report;
 
 import static io.minidote.runtime.Readable.bytes;
+import static io.minidote.runtime.Readable.word;
 
 import io.minidote.memory.MemoryGuard;
 import java.util.Map;
@@ -18,7 +19,7 @@ final class ProcessReport {
         values.put("tables", process.use().tables());
         values.put("old_versions", process.oldVersions());
         values.put("free_blocks", process.freeBlocks());
-        process.held().forEach((holder, held) -> values.put(MembersReport.word(holder), held));
+        process.held().forEach((holder, held) -> values.put(word(holder), held));
         values.put("buffers", process.use().buffers());
         values.put("jvm", process.use().jvm());
         values.put("paused_millis", process.paused().toMillis());
@@ -53,7 +54,7 @@ final class ProcessReport {
         process.held()
                 .forEach((holder, held) -> {
                     if (held > 0) {
-                        all.add(MembersReport.word(holder).replace('_', ' ') + " " + bytes(held));
+                        all.add(word(holder).replace('_', ' ') + " " + bytes(held));
                     }
                 });
         return all.toString();

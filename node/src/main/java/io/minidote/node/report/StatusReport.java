@@ -107,7 +107,7 @@ public record StatusReport(
         values.put("replica", replica.self().toString());
         values.put(
                 "cluster", replica.cluster() == 0 ? "none" : "%016x".formatted(replica.cluster()));
-        values.put("phase", MembersReport.word(replica.phase()));
+        values.put("phase", Readable.word(replica.phase()));
         switch (serving) {
             case Serving.Yes() -> values.put("serving", true);
             case Serving.NotYet(var progress) -> {
@@ -129,8 +129,7 @@ public record StatusReport(
         var values = new LinkedHashMap<String, Object>();
         values.put("clock", counters(shown(replica.persisted())));
         values.put("stable", counters(shown(replica.stable())));
-        values.put(
-                "unstable_updates", MembersReport.lacking(replica.stable(), replica.persisted()));
+        values.put("unstable_updates", replica.stable().eventsLacking(replica.persisted()));
         values.put(
                 "stability_waits_for",
                 waitedFor().stream().map(member -> member.replica().toString()).toList());
@@ -382,10 +381,7 @@ public record StatusReport(
             case "replication" -> {
                 lines.put("connected_slaves", "0");
                 lines.put("master_replid", "%040x".formatted(replica.cluster()));
-                lines.put(
-                        "master_repl_offset",
-                        Long.toString(
-                                MembersReport.lacking(VectorClock.EMPTY, replica.persisted())));
+                lines.put("master_repl_offset", Long.toString(replica.persisted().total()));
                 put(lines, "", identity());
                 lines.put("clock", shown(replica.persisted()).toString());
                 lines.put("stable", shown(replica.stable()).toString());

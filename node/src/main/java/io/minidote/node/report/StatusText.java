@@ -117,7 +117,7 @@ public final class StatusText {
     }
 
     private static String lacking(VectorClock one, VectorClock other) {
-        return count(MembersReport.lacking(one, other));
+        return count(one.eventsLacking(other));
     }
 
     private boolean isSelf(MembersReport.Other other) {
@@ -341,7 +341,7 @@ public final class StatusText {
     }
 
     private String stabilityText() {
-        var unstable = MembersReport.lacking(replica.stable(), replica.persisted());
+        var unstable = replica.stable().eventsLacking(replica.persisted());
         if (unstable == 0) {
             return "everything is stable";
         }
