@@ -68,8 +68,8 @@ final class Accusations {
         if (before == null && claims.size() == MOST_CLAIMS) {
             return false;
         }
-        var first = before == null ? context.steadyTime : before.first();
-        claims.put(peer, new Claim(first, context.steadyTime, text));
+        var first = before == null ? context.time.steady() : before.first();
+        claims.put(peer, new Claim(first, context.time.steady(), text));
         var witnesses = witnesses();
         if (!isOver(first, HEARING)) {
             return witnesses.isEmpty();
@@ -111,7 +111,7 @@ final class Accusations {
 
     void accused(ReplicaId member) {
         if (context.membership().remains(member)) {
-            accused.put(member, context.steadyTime);
+            accused.put(member, context.time.steady());
         }
     }
 
@@ -134,7 +134,7 @@ final class Accusations {
     private void show(ReplicaId peer, String text, List<ReplicaId> against) {
         if (!against.isEmpty() && context.membership().remains(peer)) {
             disputes.put(
-                    peer, new Shown(new Faults.Dispute(peer, text, against), context.steadyTime));
+                    peer, new Shown(new Faults.Dispute(peer, text, against), context.time.steady()));
         }
     }
 
@@ -162,6 +162,6 @@ final class Accusations {
     }
 
     private boolean isOver(Instant since, int greetings) {
-        return !context.steadyTime.isBefore(since.plus(context.greetings(greetings)));
+        return !context.time.steady().isBefore(since.plus(context.time.greetings(greetings)));
     }
 }

@@ -52,8 +52,8 @@ final class Acknowledgements {
     void add(Input.Acknowledge request) {
         var most = context.settings.waitingRequests();
         var have = have(reports(), request);
-        if (!context.serves()) {
-            context.reply(request.id(), new Response.Loading(context.progress()));
+        if (!context.lifecycle.serves()) {
+            context.reply(request.id(), new Response.Loading(context.lifecycle.progress()));
         } else if (have >= request.members() || isLate(request)) {
             answer(request, have);
         } else if (waiting() >= most) {
@@ -92,7 +92,7 @@ final class Acknowledgements {
     }
 
     private boolean isLate(Input.Acknowledge request) {
-        return !request.deadline().isAfter(context.now);
+        return !request.deadline().isAfter(context.time.now());
     }
 
     private void end(Waiter waiter, List<VectorClock> reports) {

@@ -79,7 +79,7 @@ final class ClientRequests {
 
     /// True if no request is to be answered within `soon` because its time is over.
     boolean isIdle(Duration soon) {
-        return waiting() == 0 && !context.blockedUpdates.isDue(context.steadyTime.plus(soon));
+        return waiting() == 0 && !context.blockedUpdates.isDue(context.time.steady().plus(soon));
     }
 
     int open() {
@@ -88,7 +88,7 @@ final class ClientRequests {
 
     /// @param update one or several
     void update(Input.SessionRequest update) {
-        if (!takesUpdates() && context.isReadable()) {
+        if (!takesUpdates() && context.lifecycle.isReadable()) {
             hold(update);
         } else {
             run(update);
@@ -108,7 +108,7 @@ final class ClientRequests {
     }
 
     private boolean takesUpdates() {
-        return context.serves() && !context.isCatchingUp && !context.copies.isStarting();
+        return context.lifecycle.serves() && !context.lifecycle.isCatchingUp() && !context.copies.isStarting();
     }
 
     /// The members are comparing what they have of this replica or have yet to connect, or it
@@ -116,7 +116,7 @@ final class ClientRequests {
     private void hold(Input.SessionRequest request) {
         if (waiting() < context.settings.waitingRequests()) {
             undecided.add(request);
-        } else if (context.serves() && !context.isCatchingUp) {
+        } else if (context.lifecycle.serves() && !context.lifecycle.isCatchingUp()) {
             context.copies.endStart();
             decide();
             run(request);
@@ -134,7 +134,7 @@ final class ClientRequests {
 
     /// A request that is about what readers see.
     void await(Input.SessionRequest request) {
-        if (context.isCatchingUp && context.isReadable()) {
+        if (context.lifecycle.isCatchingUp() && context.lifecycle.isReadable()) {
             hold(request);
         } else {
             run(request);
@@ -158,8 +158,8 @@ final class ClientRequests {
     private boolean admit(Input.SessionRequest request) {
         var issued = context.delivered().get(context.self);
         var own = request.atLeast().get(context.self);
-        if (!context.isReadable() || !context.serves() && own > issued) {
-            context.reply(request.id(), new Response.Loading(context.progress()));
+        if (!context.lifecycle.isReadable() || !context.lifecycle.serves() && own > issued) {
+            context.reply(request.id(), new Response.Loading(context.lifecycle.progress()));
         } else if (own > issued) {
             // No clock handed out here has this entry, so waiting for it would never end.
             context.reply(
@@ -186,7 +186,7 @@ final class ClientRequests {
             return true;
         }
         var most = context.settings.waitingRequests();
-        if (!request.deadline().isAfter(context.now)) {
+        if (!request.deadline().isAfter(context.time.now())) {
             context.reply(request.id(), new Response.Late(clock.lacking(request.atLeast())));
         } else if (waiting() >= most) {
             context.reply(
@@ -239,7 +239,7 @@ final class ClientRequests {
         }
         var transaction = nextTransaction++;
         var view = context.published().lend();
-        open.put(transaction, new OpenTransaction(view, context.steadyTime));
+        open.put(transaction, new OpenTransaction(view, context.time.steady()));
         context.replyNow(
                 begin.id(),
                 new Response.Opened(transaction, context.self, view, context.settings.openFor()));
@@ -250,8 +250,8 @@ final class ClientRequests {
             return;
         }
         var transaction = open.remove(commit.transaction());
-        if (!context.serves()) {
-            context.reply(commit.id(), new Response.Loading(context.progress()));
+        if (!context.lifecycle.serves()) {
+            context.reply(commit.id(), new Response.Loading(context.lifecycle.progress()));
         } else if (transaction != null) {
             writer.commit(commit, transaction.view());
             if (context.stepLimit.isPostponed(commit.id())) {
@@ -286,7 +286,7 @@ final class ClientRequests {
 
     /// Continues the requests whose clock the working state covers by now.
     void afterDelivery() {
-        if (context.hasEnded) {
+        if (context.lifecycle.hasEnded()) {
             return; // not one more dot of this identity; whoever waits is answered by its successor
         }
         waitingForDelivered.ready(context.delivered()).forEach(this::proceed);
@@ -294,7 +294,7 @@ final class ClientRequests {
 
     /// Continues the requests whose clock the published view covers by now.
     void afterPublish() {
-        if (!context.hasEnded && !context.hasAnnouncedLeave()) {
+        if (!context.lifecycle.hasEnded() && !context.lifecycle.hasAnnouncedLeave()) {
             waitingForPublished.ready(context.published().clock()).forEach(this::proceed);
         }
         context.hasOldView =
@@ -343,23 +343,23 @@ final class ClientRequests {
     }
 
     void tick() {
-        while (!undecided.isEmpty() && !undecided.element().deadline().isAfter(context.now)) {
-            if (context.serves() && !failover.isStarting()) {
+        while (!undecided.isEmpty() && !undecided.element().deadline().isAfter(context.time.now())) {
+            if (context.lifecycle.serves() && !failover.isStarting()) {
                 run(undecided.remove()); // after a freeze, requests are delayed but not refused
             } else {
                 context.reply(undecided.remove().id(), new Response.Loading(failover.progress()));
             }
         }
         reportExpired();
-        context.blockedUpdates.late(context.steadyTime).forEach(writer::timeOut);
-        waitingForDelivered.late(context.now).forEach(late -> late(late, context.delivered()));
+        context.blockedUpdates.late(context.time.steady()).forEach(writer::timeOut);
+        waitingForDelivered.late(context.time.now()).forEach(late -> late(late, context.delivered()));
         waitingForPublished
-                .late(context.now)
+                .late(context.time.now())
                 .forEach(late -> late(late, context.published().clock()));
         var timeout = context.settings.openFor();
         for (var each = open.values().iterator(); each.hasNext(); ) {
             var transaction = each.next();
-            if (transaction.since().plus(timeout).isBefore(context.steadyTime)) {
+            if (transaction.since().plus(timeout).isBefore(context.time.steady())) {
                 each.remove();
                 lapsed.removeIf(data -> data.refersTo(null));
                 lapsed.add(new WeakReference<>(transaction.view().objects()));
@@ -376,7 +376,7 @@ final class ClientRequests {
     }
 
     private void reportExpired() {
-        var now = context.expiryTime().millis();
+        var now = context.time.expiry().millis();
         var keys = context.state.expiryIndex().keys();
         expiredUpTo =
                 context.blockedUpdates.size() == 0
@@ -392,17 +392,17 @@ final class ClientRequests {
     private void endOld() {
         var most = context.settings.memory().old();
         var old = context.state.oldBytes();
-        if (old <= most || open.isEmpty() || context.steadyTime.isBefore(nextLook)) {
+        if (old <= most || open.isEmpty() || context.time.steady().isBefore(nextLook)) {
             return;
         }
-        nextLook = context.steadyTime.plus(COLLECTED);
+        nextLook = context.time.steady().plus(COLLECTED);
         var why =
                 "old versions of the data took %d bytes, limit.old-versions is %d"
                         .formatted(old, most);
         var before = open.size();
         open.values()
                 .removeIf(each -> {
-                    var isOld = each.since().plus(YOUNG).isBefore(context.steadyTime);
+                    var isOld = each.since().plus(YOUNG).isBefore(context.time.steady());
                     if (isOld) {
                         each.view().objects().takeBack(why);
                     }

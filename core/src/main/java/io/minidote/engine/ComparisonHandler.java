@@ -80,7 +80,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
     ComparisonHandler(ReplicaContext context, Supplier<Status> status) {
         this.context = context;
         this.status = status;
-        patience = context.retries(PATIENCE);
+        patience = context.time.retries(PATIENCE);
         participant =
                 new Respondent(
                         this,
@@ -92,7 +92,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
 
     void configure(ComparisonSettings settings) {
         this.settings = settings;
-        active = context.steadyTime;
+        active = context.time.steady();
     }
 
     void verify(CallId id) {
@@ -105,8 +105,8 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
     }
 
     private Optional<String> obstacle() {
-        if (!context.serves()) {
-            return Optional.of("this replica does not serve yet: " + context.progress());
+        if (!context.lifecycle.serves()) {
+            return Optional.of("this replica does not serve yet: " + context.lifecycle.progress());
         }
         if (context.membership().remaining().size() == 1) {
             return Optional.of("there is no other member to compare with");
@@ -117,7 +117,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
     }
 
     void received(ReplicaId from, ComparisonMessage message) {
-        var now = context.steadyTime;
+        var now = context.time.steady();
         if (!context.membership().remains(from)
                 && !(message instanceof ComparisonMessage.AskElsewhere)) {
             return;
@@ -152,7 +152,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
 
     /// Takes all steps that are possible with the published view.
     void step() {
-        var now = context.steadyTime;
+        var now = context.time.steady();
         if (!now.isBefore(nextLook)) {
             nextLook = now.plus(context.settings.limits().retryAfter());
             look(now);
@@ -222,7 +222,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
         running = null;
         active = now.plus(comparison.pause());
         if (comparison.isComplete()) {
-            var time = HybridTime.at(context.machineClocks.now()).max(latestTime().next());
+            var time = HybridTime.at(context.time.ofDay()).max(latestTime().next());
             latest = Optional.of(comparison.findings(time, differences()));
             report(_ -> true);
         }

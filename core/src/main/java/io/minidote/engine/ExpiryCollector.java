@@ -160,7 +160,7 @@ final class ExpiryCollector implements ExpiredKeys {
         var events = context.delivered().total();
         var recent = events - eventsAtTick;
         eventsAtTick = events;
-        if (!context.steadyTime.isBefore(nextSpan)) {
+        if (!context.time.steady().isBefore(nextSpan)) {
             beginSpan();
             island().ifPresent(island -> forgetUndone(island.group(), island.stable()));
             context.state
@@ -174,7 +174,7 @@ final class ExpiryCollector implements ExpiredKeys {
             return;
         }
         look();
-        if (context.phase == Phase.COMPLETE && !context.hasEnded && context.leave.isEmpty()) {
+        if (context.lifecycle.isComplete() && !context.lifecycle.hasEnded() && !context.lifecycle.isLeaving()) {
             // Removals keep up with the updates since the last tick, which may all create keys that
             // expire.
             var rounds = Math.min(MOST_ROUNDS, 1 + recent / context.settings.expiring().keys());
@@ -186,14 +186,14 @@ final class ExpiryCollector implements ExpiredKeys {
 
     /// Removes expired content in one transaction, and returns whether there was any.
     private boolean collect() {
-        if (context.steadyTime.isBefore(nextSearch)) {
+        if (context.time.steady().isBefore(nextSearch)) {
             return false;
         }
-        var expired = find(context.expiryTime().millis(), context.settings.expiring().keys());
+        var expired = find(context.time.expiry().millis(), context.settings.expiring().keys());
         var found = expired.size();
         hasStrong |= expired.removeIf(this::isStrong);
         if (2 * expired.size() < found) {
-            nextSearch = context.steadyTime.plus(context.settings.limits().reportEvery());
+            nextSearch = context.time.steady().plus(context.settings.limits().reportEvery());
         }
         if (expired.isEmpty()) {
             return false;
@@ -231,7 +231,7 @@ final class ExpiryCollector implements ExpiredKeys {
         count(
                 expired.stream()
                         .filter(each ->
-                                !context.state.slot(each.location()).isOver(context.expiryTime()))
+                                !context.state.slot(each.location()).isOver(context.time.expiry()))
                         .toList());
         hasStrong = true;
         nextSearch = Instant.MIN;
@@ -273,7 +273,7 @@ final class ExpiryCollector implements ExpiredKeys {
     /// Begins a span: names that are created from now on are new for members that become silent
     /// now.
     void beginSpan() {
-        nextSpan = context.steadyTime.plus(context.reports(SPAN));
+        nextSpan = context.time.steady().plus(context.time.reports(SPAN));
         context.state.newNames().begin(context.delivered());
     }
 
@@ -410,7 +410,7 @@ final class ExpiryCollector implements ExpiredKeys {
             var head = context.broadcast.head(group);
             undeliverable = head.after().with(group, head.counter());
         }
-        if (known.covers(context.delivered()) && context.serves() && context.leave.isEmpty()) {
+        if (known.covers(context.delivered()) && context.lifecycle.serves() && !context.lifecycle.isLeaving()) {
             var _ = writer.issue(new Transaction.Changes(List.of()));
         }
     }
@@ -454,17 +454,17 @@ final class ExpiryCollector implements ExpiredKeys {
     private void look() {
         var delay = context.settings.expiring().delay();
         if (coming.isEmpty()
-                || !context.steadyTime.isBefore(
+                || !context.time.steady().isBefore(
                         coming.getLast().at().plus(Durations.fraction(delay, NOTES)))) {
             index().leftovers().begin(context.delivered());
             var stability = context.stability;
             coming.add(
                     new Reached(
-                            context.steadyTime, stability.time(), stability.stable(), island()));
+                            context.time.steady(), stability.time(), stability.stable(), island()));
         }
         var turn = context.heardMembers().headSet(context.self).size() + 1;
         while (!coming.isEmpty()
-                && !context.steadyTime.isBefore(
+                && !context.time.steady().isBefore(
                         coming.element().at().plus(Durations.times(delay, turn)))) {
             reached = coming.remove();
             more = reached.island().isPresent();
@@ -489,7 +489,7 @@ final class ExpiryCollector implements ExpiredKeys {
     /// Whether a new view is needed although nothing has changed: because content has expired,
     /// because a clock was corrected, or because the members wait for a report of a later time.
     boolean wantsView() {
-        var now = context.expiryTime().millis();
+        var now = context.time.expiry().millis();
         if (hasBacklog() || shown.millis() - now > MachineClocks.CLOSE.toMillis()) {
             return true;
         }
@@ -513,7 +513,7 @@ final class ExpiryCollector implements ExpiredKeys {
         if (index().isEmpty()) {
             return true;
         }
-        var then = context.expiryTime().millis() + soon.toMillis();
+        var then = context.time.expiry().millis() + soon.toMillis();
         return !index().keys().isAnyDue(then)
                 && !index().maps().isAnyDue(then)
                 && !hasCome(index().nextHidden(), then);

@@ -54,8 +54,8 @@ final class Expulsions {
     }
 
     Response expel(Input.Expel request) {
-        if (!context.isActive()) {
-            return new Response.Loading(context.progress());
+        if (!context.lifecycle.isActive()) {
+            return new Response.Loading(context.lifecycle.progress());
         }
         var membership = context.membership();
         var replica =
@@ -105,7 +105,7 @@ final class Expulsions {
     /// Begins to forget the members with expelled names.
     void step() {
         read();
-        if (expelled.isEmpty() || !context.isActive()) {
+        if (expelled.isEmpty() || !context.lifecycle.isActive()) {
             return;
         }
         for (var member : context.membership().remaining()) {

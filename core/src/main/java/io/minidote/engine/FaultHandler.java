@@ -32,15 +32,15 @@ final class FaultHandler {
         switch (input) {
             case Input.Expel request -> context.reply(request.id(), expulsions.expel(request));
             case Input.Ban(var bans) -> expulsions.configure(bans);
-            case Input.Expelled(var isExpelled) -> context.isExpelled = isExpelled;
+            case Input.Expelled(var isExpelled) -> context.lifecycle.expelled(isExpelled);
             case Input.Hold(var held) -> heldOrigins.hold(held);
             case Input.Poison(var key) -> heldOrigins.poison(key);
         }
     }
 
     void tick() {
-        if (!context.steadyTime.isBefore(nextRound)) {
-            nextRound = context.steadyTime.plus(context.settings.limits().helloEvery());
+        if (!context.time.steady().isBefore(nextRound)) {
+            nextRound = context.time.steady().plus(context.settings.limits().helloEvery());
             chains.send();
             accusations.tick();
         }

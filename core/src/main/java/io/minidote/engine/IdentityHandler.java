@@ -24,17 +24,17 @@ record IdentityHandler(ReplicaContext context, Writer writer, Accusations accusa
     ///
     /// @param atMost how long the members are waited for if none is reachable
     void begin(Duration atMost) {
-        if (context.phase == Phase.COMPLETE) {
+        if (context.lifecycle.isComplete()) {
             var others = new TreeSet<>(context.membership().remaining());
             others.remove(context.self);
-            context.identityCheck.begin(others, atMost, context.steadyTime);
+            context.identityCheck.begin(others, atMost, context.time.steady());
         }
     }
 
     /// Announces that this replica has begun a run, before its first update in that run.
     void announceRun() {
         if (!context.identityCheck.isRunUnannounced()
-                || !context.serves()
+                || !context.lifecycle.serves()
                 || !context.state.isUpgraded()
                 || !context.membership().remains(context.self)) {
             return;
@@ -55,7 +55,7 @@ record IdentityHandler(ReplicaContext context, Writer writer, Accusations accusa
     /// differently after the same run, one of them is a copy, and this replica starts over.
     void compare(ReplicaId member, PeerMessage.RunsKnown theirs) {
         if (!theirs.of().equals(context.self)
-                || context.hasEnded
+                || context.lifecycle.hasEnded()
                 || !context.identityCheck.isUncompared(member) && accusations.isEmpty()) {
             return;
         }
@@ -70,12 +70,10 @@ record IdentityHandler(ReplicaContext context, Writer writer, Accusations accusa
                     member,
                     "it knows other updates of this replica",
                     witness -> follows(witness, common))) {
-                context.end(
-                        "starting over as a new replica: " + why,
-                        new Action.StartOver(why, OptionalLong.of(common)));
+                context.lifecycle.startOver(why, OptionalLong.of(common));
             }
         } else {
-            context.identityCheck.passed(member, context.steadyTime);
+            context.identityCheck.passed(member, context.time.steady());
             context.meet(member, VectorClock.EMPTY.with(context.self, theirs.count()));
         }
     }

@@ -38,45 +38,42 @@ final class JoinHandler {
     /// A view has been published. Peers may wait for this replica's progress, so they are told at
     /// once.
     void afterPublish() {
-        var next = context.phaseOf(context.published().membership());
-        if (context.phase != next) {
-            context.phase = next;
-            context.progress(next == Phase.COMPLETE ? "complete" : "joining the cluster");
+        if (context.lifecycle.published()) {
             peerReports.greetAll();
         }
     }
 
     /// Takes the next step of a replica that is not complete, if it is due.
     void stepIfDue() {
-        if (context.phase != Phase.COMPLETE
-                && !context.hasEnded
-                && !context.steadyTime.isBefore(nextStep)) {
-            nextStep = context.steadyTime.plus(context.settings.limits().helloEvery());
+        if (!context.lifecycle.isComplete()
+                && !context.lifecycle.hasEnded()
+                && !context.time.steady().isBefore(nextStep)) {
+            nextStep = context.time.steady().plus(context.settings.limits().helloEvery());
             step();
         }
     }
 
     private void step() {
-        if (context.phaseOf(context.membership()) != context.phase) {
+        if (context.lifecycle.phaseOf(context.membership()) != context.lifecycle.phase()) {
             return; // this replica's founding or join is not on disk yet
         }
         switch (context.joinDecision.step(
-                context.phase,
+                context.lifecycle.phase(),
                 context.delivered(),
                 context.membership(),
                 context.stateFetcher.takesState(),
-                context.steadyTime)) {
-            case JoinDecision.Step.Wait(var why) -> context.progress(why);
+                context.time.steady())) {
+            case JoinDecision.Step.Wait(var why) -> context.lifecycle.progress(why);
             case JoinDecision.Step.FoundCluster() -> {
-                context.progress("founding the cluster");
+                context.lifecycle.progress("founding the cluster");
                 var _ = writer.issue(new Transaction.Founded(context.settings.freshCluster()));
             }
             case JoinDecision.Step.Ask(var member) -> {
-                context.progress(context.joinDecision.refusal().orElse("joining the cluster"));
+                context.lifecycle.progress(context.joinDecision.refusal().orElse("joining the cluster"));
                 askToJoin(member);
             }
             case JoinDecision.Step.JoinAlone() -> {
-                context.progress("going on with what is here");
+                context.lifecycle.progress("going on with what is here");
                 var _ = writer.issue(new Transaction.Joined(context.self, context.delivered()));
             }
         }
@@ -91,7 +88,7 @@ final class JoinHandler {
             upgradeHandler.tell(donor);
             context.send(donor.name(), new PeerMessage.AskToJoin(context.published().clock()));
         });
-        if (context.phase == Phase.EMPTY) {
+        if (context.lifecycle.phase() == Phase.EMPTY) {
             fetcher.begin(member);
         }
     }
@@ -101,18 +98,18 @@ final class JoinHandler {
         var from = envelope.from();
         var news =
                 context.joinDecision.hello(
-                        envelope, hello, context.membership().cluster(), context.steadyTime);
+                        envelope, hello, context.membership().cluster(), context.time.steady());
         if (envelope.cluster() != 0 && envelope.cluster() == context.cluster()) {
             context.antiEntropy().heard(from);
-            context.identityCheck.heard(from, hello.clock().get(context.self), context.steadyTime);
+            context.identityCheck.heard(from, hello.clock().get(context.self), context.time.steady());
             context.meet(from, context.membership().completed(hello.clock()));
             if (!context.compares(from)) {
-                context.identityCheck.passed(from, context.steadyTime);
+                context.identityCheck.passed(from, context.time.steady());
             }
         }
         if (news) {
             peerReports.greet(from.name());
-            nextStep = context.steadyTime;
+            nextStep = context.time.steady();
         }
     }
 
@@ -120,10 +117,10 @@ final class JoinHandler {
     ///
     /// @param brings its clock
     void join(ReplicaId replica, VectorClock brings) {
-        if (context.phase != Phase.COMPLETE
-                || context.hasEnded
-                || context.isExpelled
-                || context.leave.isPresent()
+        if (!context.lifecycle.isComplete()
+                || context.lifecycle.hasEnded()
+                || context.lifecycle.isExpelled()
+                || context.lifecycle.isLeaving()
                 || context.membership().contains(replica)) {
             return;
         }
@@ -155,10 +152,10 @@ final class JoinHandler {
     /// that the new replica lacks. Both may lack the other's join, each in need of the other's
     /// state.
     boolean mayServe(ReplicaId asker) {
-        return !context.hasEnded
-                && (context.phase == Phase.COMPLETE
+        return !context.lifecycle.hasEnded()
+                && (context.lifecycle.isComplete()
                         ? context.membership().contains(asker)
                                 || context.joinDecision.isComplete(asker)
-                        : context.phase == Phase.JOINING);
+                        : context.lifecycle.phase() == Phase.JOINING);
     }
 }

@@ -51,7 +51,7 @@ final class LeaveHandler {
 
     /// @param donors the members whose state this replica could fetch afterwards
     void rebuild(Input.Rebuild request, Set<ReplicaId> donors) {
-        if (context.phase == Phase.COMPLETE && donors.isEmpty()) {
+        if (context.lifecycle.isComplete() && donors.isEmpty()) {
             context.reply(
                     request.id(),
                     new Response.Refused(
@@ -62,16 +62,16 @@ final class LeaveHandler {
     }
 
     void leave(CallId id, Instant deadline, boolean rebuilds) {
-        if (context.phase != Phase.COMPLETE || context.hasEnded) {
-            context.reply(id, new Response.Loading(context.progress()));
-        } else if (context.leave.isPresent()) {
+        if (!context.lifecycle.isComplete() || context.lifecycle.hasEnded()) {
+            context.reply(id, new Response.Loading(context.lifecycle.progress()));
+        } else if (context.lifecycle.isLeaving()) {
             context.reply(id, new Response.Refused("this replica is leaving already"));
         } else if (isLast()) {
             context.reply(id, new Response.Refused(lastMember()));
         } else {
             rightsHandler.beginLeave();
             ticket = Optional.empty();
-            context.leave = Optional.of(new Leave(id, deadline, context.delivered(), rebuilds));
+            context.lifecycle.beginLeave(new Leave(id, deadline, context.delivered(), rebuilds));
         }
     }
 
@@ -85,23 +85,23 @@ final class LeaveHandler {
     }
 
     void step() {
-        if (context.leave.isPresent()) {
-            var leave = context.leave.get();
-            if (context.hasAnnouncedLeave()) {
+        if (context.lifecycle.isLeaving()) {
+            var leave = context.lifecycle.leave().get();
+            if (context.lifecycle.hasAnnouncedLeave()) {
                 awaitConfirmation(leave);
             } else {
                 prepare(leave);
             }
         }
-        if (mayHaveTicket && context.leave.isEmpty() && mayIssue()) {
+        if (mayHaveTicket && !context.lifecycle.isLeaving() && mayIssue()) {
             mayHaveTicket =
                     ticketOf(context.self).flatMap(it -> writer.issue(it.withdrawal())).isPresent();
         }
     }
 
     private boolean mayIssue() {
-        return context.leavesInTurn()
-                && context.serves()
+        return context.lifecycle.leavesInTurn()
+                && context.lifecycle.serves()
                 && context.membership().remains(context.self);
     }
 
@@ -117,7 +117,7 @@ final class LeaveHandler {
         }
         var earlier = earlierMember();
         var obstacle = earlier.map(it -> it + " leaves first").or(() -> behind(leave));
-        if (obstacle.isEmpty() && ticket.isEmpty() && context.leavesInTurn()) {
+        if (obstacle.isEmpty() && ticket.isEmpty() && context.lifecycle.leavesInTurn()) {
             obstacle = Optional.of("it could not tell the members that it wants to leave");
         }
         leave.hasTurn = earlier.isEmpty() && (leave.hasTurn || obstacle.isEmpty());
@@ -171,14 +171,14 @@ final class LeaveHandler {
 
     private boolean announces() {
         if (writer.issue(new Transaction.Forgotten(context.self)).isEmpty()) {
-            announced = Optional.of(context.steadyTime);
+            announced = Optional.of(context.time.steady());
         }
         return announced.isPresent();
     }
 
     private void stay(Leave leave, String why) {
         context.reply(leave.id, new Response.Refused("this replica stays: " + why));
-        context.leave = Optional.empty();
+        context.lifecycle.cancelLeave();
     }
 
     // --- after the announcement, or after another member has forgotten this replica
@@ -192,22 +192,20 @@ final class LeaveHandler {
             var why = behind.get();
             context.reply(
                     leave.id, new Response.Refused("this replica comes back as a new one: " + why));
-            context.leave = Optional.empty();
-            if (announced.isPresent() && !leave.rebuilds && context.leavesInTurn()) {
+            context.lifecycle.cancelLeave();
+            if (announced.isPresent() && !leave.rebuilds && context.lifecycle.leavesInTurn()) {
                 // The others may have left, too. Then this data must not be archived.
-                context.end(
-                        "starting again as a new replica",
-                        new Action.Renew("no member has confirmed the leave of " + context.self));
+                context.lifecycle.renew("no member has confirmed the leave of " + context.self);
             }
         }
     }
 
     private boolean isConfirmedByOne(Leave leave) {
-        var patience = context.greetings(ALL_CONFIRM_WITHIN);
-        return context.leavesInTurn()
+        var patience = context.time.greetings(ALL_CONFIRM_WITHIN);
+        return context.lifecycle.leavesInTurn()
                 && announced
                         .filter(at ->
-                                isLate(leave) || context.steadyTime.isAfter(at.plus(patience)))
+                                isLate(leave) || context.time.steady().isAfter(at.plus(patience)))
                         .isPresent()
                 && context.heardMembers().stream()
                         .anyMatch(member ->
@@ -216,14 +214,11 @@ final class LeaveHandler {
 
     private void end(Leave leave) {
         if (leave.rebuilds) {
-            context.replyNow(leave.id, new Response.Left());
-            context.startOver("an operator rebuilds " + context.self);
+            context.replyNow(leave.id, new Response.Left()); // the node does not wait for the disk
         } else {
-            context.hasEnded = true;
-            context.progress("left the cluster");
             context.reply(leave.id, new Response.Left());
         }
-        context.leave = Optional.empty();
+        context.lifecycle.left();
     }
 
     private Optional<String> behind(Leave leave) {
@@ -232,6 +227,6 @@ final class LeaveHandler {
     }
 
     private boolean isLate(Leave leave) {
-        return !leave.deadline.isAfter(context.now);
+        return !leave.deadline.isAfter(context.time.now());
     }
 }

@@ -56,7 +56,7 @@ final class Lender {
             joined = context.delivered();
         }
         if (!demands.isEmpty()) {
-            if (context.serves() && context.leave.isEmpty()) {
+            if (context.lifecycle.serves() && !context.lifecycle.isLeaving()) {
                 var shareholder = shareholder();
                 writer.commitUnasked(
                         List.copyOf(demands),

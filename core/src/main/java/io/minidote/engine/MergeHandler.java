@@ -127,9 +127,9 @@ final class MergeHandler {
         // A refused frame holds back only the updates that follow it.
         if (donors.isEmpty() || (foreign != before && refused.isEmpty())) {
             noteProgress();
-        } else if (context.steadyTime.isAfter(stuckSince.plus(context.retries(patience)))) {
+        } else if (context.time.steady().isAfter(stuckSince.plus(context.time.retries(patience)))) {
             // One request in each interval. After a failure it goes to the next donor.
-            stuckSince = context.steadyTime.minus(context.retries(patience - 1));
+            stuckSince = context.time.steady().minus(context.time.retries(patience - 1));
             var failures = context.stateFetcher.failures() - earlierFailures;
             context.stateFetcher.begin(
                     donors.get(Math.floorMod(failures, donors.size())).replica());
@@ -137,7 +137,7 @@ final class MergeHandler {
     }
 
     private void noteProgress() {
-        stuckSince = context.steadyTime;
+        stuckSince = context.time.steady();
         earlierFailures = context.stateFetcher.failures();
     }
 
@@ -145,16 +145,16 @@ final class MergeHandler {
         var weight = context.state.weight();
         tooLarge.keySet().removeIf(context.membership()::isForgotten);
         heaviest = Math.max(heaviest, weight);
-        var age = Duration.between(tooLargeAt, context.steadyTime);
-        if (StateRetries.hasMemoryFailureLapsed(age, context.retries(1), weight, heaviest)) {
+        var age = Duration.between(tooLargeAt, context.time.steady());
+        if (StateRetries.hasMemoryFailureLapsed(age, context.time.retries(1), weight, heaviest)) {
             tooLarge.clear();
         }
     }
 
     private boolean mayFetch(ReplicaId peer) {
-        return context.phase != Phase.EMPTY
+        return context.lifecycle.phase() != Phase.EMPTY
                 && !faults.heldOrigins.contains(peer)
-                && !context.hasEnded;
+                && !context.lifecycle.hasEnded();
     }
 
     /// A peer's log no longer has the updates that are missing here. Its state has them, and so may
@@ -218,7 +218,7 @@ final class MergeHandler {
     }
 
     private boolean mayDraft() {
-        return context.isReadable() && Capability.DRAFTS.isIn(context.state.level());
+        return context.lifecycle.isReadable() && Capability.DRAFTS.isIn(context.state.level());
     }
 
     void drafted(long slice) {
@@ -241,7 +241,7 @@ final class MergeHandler {
         var objects = new ArrayList<Objects.Entry<?, ?, ?>>();
         var isComplete = true;
         try {
-            if (isFirst && !context.isReadable()) {
+            if (isFirst && !context.lifecycle.isReadable()) {
                 current.merge.all(context.delivered());
             } else {
                 current.merge.mayPass = context.shortage::mayPass;
@@ -269,8 +269,8 @@ final class MergeHandler {
     /// Whether a state has news that this replica may accept. Own events are no such news: they
     /// show that the disk was restored, and a merge would hide that from the check of identity.
     private boolean isWanted(View theirs, ReplicaId donor) {
-        return !context.hasEnded
-                && !context.refusesPeers()
+        return !context.lifecycle.hasEnded()
+                && !context.lifecycle.refusesPeers()
                 && !context.delivered().covers(theirs.clock())
                 && theirs.clock().get(context.self) <= context.delivered().get(context.self)
                 && mayTake(theirs, donor)
@@ -318,13 +318,13 @@ final class MergeHandler {
         context.outbox.chains.merge(view.clock(), theirs.chains());
         context.stability.merge(view.stable());
         context.state.stabilize(context.stability.stable());
-        context.hybridClock.follow(theirs.time(), context.machineClocks.now());
+        context.time.hybrid().follow(theirs.time(), context.time.ofDay());
         if (!before.contains(context.self) && context.membership().contains(context.self)) {
             removalHandler.admitted(context.membership().excused(context.self), view.clock());
         }
         // The members could not fetch these events from the log, nor a state after the
         // announcement.
-        context.leave.ifPresent(leave -> leave.needed = context.delivered());
+        context.lifecycle.leave().ifPresent(leave -> leave.needed = context.delivered());
         context.directDependencies.merged();
         context.watches.merged(context.delivered());
         context.keyChangeFeed.merged(context.delivered());
@@ -361,7 +361,7 @@ final class MergeHandler {
         }
         var view = current.theirs.view();
         if (current.isWaiting()
-                && (context.leave.isPresent()
+                && (context.lifecycle.isLeaving()
                         || !isWanted(view, current.donor)
                         || startsOverBy(view))) {
             current.cancel();
@@ -417,7 +417,7 @@ final class MergeHandler {
                     plan.donor(),
                     new TooLarge(plan.mine(), plan.theirs(), plan.theirBytes(), failed.why()));
             heaviest = context.state.weight();
-            tooLargeAt = context.steadyTime;
+            tooLargeAt = context.time.steady();
         }
     }
 

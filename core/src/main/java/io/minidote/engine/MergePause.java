@@ -71,8 +71,8 @@ final class MergePause {
                         theirs.heads(),
                         theirs.time(),
                         theirs.chains());
-        patience = context.retries(PATIENCE + (int) (context.state.weight() / WEIGHT_IN_INTERVAL));
-        until = context.steadyTime.plus(patience);
+        patience = context.time.retries(PATIENCE + (int) (context.state.weight() / WEIGHT_IN_INTERVAL));
+        until = context.time.steady().plus(patience);
     }
 
     boolean isOver() {
@@ -123,7 +123,7 @@ final class MergePause {
             }
             case DRAINED -> {
                 step = Step.OVER;
-                context.hybridClock.follow(theirs.time(), context.machineClocks.now());
+                context.time.hybrid().follow(theirs.time(), context.time.ofDay());
                 var own = context.saved();
                 context.outbox.timeMarker.beforeMergeInPlace();
                 context.outbox.hold(new Action.MergeInPlace(own, plan(own, tooLarge)));
@@ -135,17 +135,17 @@ final class MergePause {
     private boolean hasTurn(PauseTurns turns) {
         // With equal limits, all members that wait for a silent one would pause together.
         ahead = Math.max(ahead, turns.ahead());
-        var isLate = context.steadyTime.isAfter(until.plus(Durations.times(patience, ahead)));
+        var isLate = context.time.steady().isAfter(until.plus(Durations.times(patience, ahead)));
         return ((turns.ask() && !context.donor.isBusy()) || isLate) && !servesAlone();
     }
 
     private void pause() {
-        context.pause("merging the state of %s in place".formatted(donor.name()));
+        context.lifecycle.pause("merging the state of %s in place".formatted(donor.name()));
     }
 
     /// The clients of a replica that is cut off have no other one.
     private boolean servesAlone() {
-        return context.isReadable()
+        return context.lifecycle.isReadable()
                 && context.membership().remaining().size() > 1
                 && context.removalDecision.hears().isEmpty();
     }

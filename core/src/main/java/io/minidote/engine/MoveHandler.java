@@ -68,7 +68,7 @@ final class MoveHandler {
         } else if (move.isFilling()) {
             context.reply(request.id(), new Response.Loading(Move.FILLING));
         } else {
-            held.add(new Held(request, context.steadyTime.plus(PATIENCE)));
+            held.add(new Held(request, context.time.steady().plus(PATIENCE)));
         }
         return true;
     }
@@ -104,7 +104,7 @@ final class MoveHandler {
             held.clear();
             waiting.forEach(each -> resume.accept(each.request()));
         }
-        while (!held.isEmpty() && !held.element().until().isAfter(context.steadyTime)) {
+        while (!held.isEmpty() && !held.element().until().isAfter(context.time.steady())) {
             context.reply(held.remove().request().id(), new Response.Loading(Move.HELD));
         }
         if (move.hasMoved()) {
@@ -123,8 +123,8 @@ final class MoveHandler {
     }
 
     private boolean mayConfirm(Move move) {
-        return context.serves()
-                && context.leave.isEmpty()
+        return context.lifecycle.serves()
+                && !context.lifecycle.isLeaving()
                 && (move.takesWrites()
                         || !writer.roomQueue.has(Stage.ADMITTED)
                                 && !strong.hasRequests()

@@ -44,8 +44,8 @@ final class PauseTurns {
     boolean ask() {
         var missing = missing();
 
-        if (!context.steadyTime.isBefore(nextAsk)) {
-            nextAsk = context.steadyTime.plus(context.settings.limits().retryAfter());
+        if (!context.time.steady().isBefore(nextAsk)) {
+            nextAsk = context.time.steady().plus(context.settings.limits().retryAfter());
             missing.forEach(
                     member -> context.send(member.name(), new PeerMessage.AskToPause(round)));
         }
@@ -89,10 +89,10 @@ final class PauseTurns {
     /// A replica that catches up needs its peers, and so do its clients. `start.catch-up` limits
     /// that wait. A joining replica has no such limit, so it agrees while it fetches a state.
     private boolean yieldsTo(ReplicaId member) {
-        return !context.hasEnded
-                && !(context.isCatchingUp && context.serves())
+        return !context.lifecycle.hasEnded()
+                && !(context.lifecycle.isCatchingUp() && context.lifecycle.serves())
                 && (isWanted
                         ? goesFirst(member)
-                        : !context.isCatchingUp || context.stateFetcher.isBusy());
+                        : !context.lifecycle.isCatchingUp() || context.stateFetcher.isBusy());
     }
 }

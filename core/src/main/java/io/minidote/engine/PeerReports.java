@@ -96,10 +96,10 @@ final class PeerReports {
     }
 
     void tick() {
-        if (!context.steadyTime.isBefore(nextHello)) {
+        if (!context.time.steady().isBefore(nextHello)) {
             var limits = context.settings.limits();
-            nextHello = context.steadyTime.plus(limits.helloEvery());
-            nextReport = context.steadyTime.plus(sites.interval());
+            nextHello = context.time.steady().plus(limits.helloEvery());
+            nextReport = context.time.steady().plus(sites.interval());
             greetAll();
             relayed.ask();
         }
@@ -110,7 +110,7 @@ final class PeerReports {
     /// those that have sent a message.
     void greetAll() {
         var names = new TreeSet<>(context.connected);
-        names.addAll(context.joinDecision.heard(context.steadyTime));
+        names.addAll(context.joinDecision.heard(context.time.steady()));
         names.addAll(context.settings.peers());
         context.published().membership().members().forEach(member -> names.add(member.name()));
         names.remove(context.self.name());
@@ -152,13 +152,13 @@ final class PeerReports {
         context.send(
                 peer,
                 new PeerMessage.Hello(
-                        context.phase,
+                        context.lifecycle.phase(),
                         context.joinDecision.configured(),
                         abridged(context.published().clock(), peer),
                         addressee(peer)));
         if (context.membership().members().stream()
                 .anyMatch(member -> member.name().equals(peer) && context.accepts(member))) {
-            context.send(peer, context.machineClocks.message());
+            context.send(peer, context.time.machines().message());
             tellRuns(peer);
         }
     }
@@ -239,8 +239,8 @@ final class PeerReports {
     void countOwn() {
         var view = context.published();
         var contacts = Optional.<Stability.Contacts>empty();
-        if (!context.steadyTime.isBefore(nextContacts)) {
-            nextContacts = context.steadyTime.plus(context.settings.limits().reportEvery());
+        if (!context.time.steady().isBefore(nextContacts)) {
+            nextContacts = context.time.steady().plus(context.settings.limits().reportEvery());
             contacts = contacts();
         }
         context.stability.report(
@@ -291,9 +291,9 @@ final class PeerReports {
             asked.remove(replica);
             return true;
         }
-        if (!context.steadyTime.isBefore(asked.getOrDefault(replica, Instant.MIN))
+        if (!context.time.steady().isBefore(asked.getOrDefault(replica, Instant.MIN))
                 && context.removalDecision.hears().contains(replica)) {
-            asked.put(replica, context.steadyTime.plus(context.settings.limits().retryAfter()));
+            asked.put(replica, context.time.steady().plus(context.settings.limits().retryAfter()));
             send(replica, HybridTime.ZERO, true);
         }
         return false;
@@ -305,7 +305,7 @@ final class PeerReports {
 
     /// Handles a report of the replicas that a peer hears.
     void received(ReplicaId from, PeerMessage.Contacts contacts) {
-        context.hybridClock.follow(contacts.time(), context.machineClocks.now());
+        context.time.hybrid().follow(contacts.time(), context.time.ofDay());
         context.sentBounds().reached(from, contacts.time().max(contacts.reached()));
         if (contacts.asks()) {
             send(from, contacts.time(), false);
@@ -341,13 +341,13 @@ final class PeerReports {
         var much =
                 received >= Math.min(MUCH, context.settings.limits().windowBytes() / 4)
                         || omitted.isPresent() && context.published().clock().covers(omitted.get());
-        return (much || !context.steadyTime.isBefore(nextReport)) && hasNews() && hasData();
+        return (much || !context.time.steady().isBefore(nextReport)) && hasNews() && hasData();
     }
 
     /// Reports to all peers if the clock has changed, and the interval is over or much has arrived.
     void reportIfDue() {
         if (isDue()) {
-            nextReport = context.steadyTime.plus(sites.interval());
+            nextReport = context.time.steady().plus(sites.interval());
             reported = context.published().clock();
             omitted =
                     (received >= MUCH ? Optional.of(context.delivered()) : omitted)
@@ -376,8 +376,8 @@ final class PeerReports {
             }
         }
         reportTo(sites.rerouted());
-        if (!context.steadyTime.isBefore(nextLook)) {
-            nextLook = context.steadyTime.plus(LOOK_EVERY);
+        if (!context.time.steady().isBefore(nextLook)) {
+            nextLook = context.time.steady().plus(LOOK_EVERY);
             context.antiEntropy().forEachReporting(this::mayGive);
         }
     }

@@ -49,8 +49,8 @@ final class ReissueHandler {
         var earlier = new TreeSet<>(request.since());
         earlier.add(update.last().replica());
         earlier.add(original.replica());
-        if (!context.serves() || context.leave.isPresent()) {
-            context.reply(request.id(), new Response.Loading(context.progress()));
+        if (!context.lifecycle.serves() || context.lifecycle.isLeaving()) {
+            context.reply(request.id(), new Response.Loading(context.lifecycle.progress()));
         } else if (has(update.last()) || has(original)) {
             writer.replyUpdated(request.id(), 0);
         } else if (!context.membership().retired().keySet().containsAll(earlier)) {

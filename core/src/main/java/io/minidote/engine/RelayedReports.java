@@ -32,7 +32,7 @@ final class RelayedReports {
             return;
         }
         var exchange = context.antiEntropy();
-        var within = context.greetings(SILENT_AFTER);
+        var within = context.time.greetings(SILENT_AFTER);
         var members = context.membership().remaining();
         var silent = new TreeSet<>(members);
         silent.removeIf(member -> member.equals(context.self) || exchange.reaches(member, within));

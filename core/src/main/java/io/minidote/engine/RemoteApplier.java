@@ -91,11 +91,11 @@ final class RemoteApplier {
 
     /// Whether neighbours can rely on this replica as an entry.
     boolean isAccepting() {
-        return !context.hasEnded
-                && context.leave.isEmpty()
+        return !context.lifecycle.hasEnded()
+                && !context.lifecycle.isLeaving()
                 && !context.stateFetcher.isBusy()
                 && !lacksMemory()
-                && !context.steadyTime.isBefore(logFullUntil);
+                && !context.time.steady().isBefore(logFullUntil);
     }
 
     /// The missing frames whose elements had no room.
@@ -186,8 +186,8 @@ final class RemoteApplier {
 
     boolean hasDeliverable() {
         return (context.broadcast.hasDeliverable() || briefs.isInterrupted())
-                && !context.refusesPeers()
-                && !context.isPaused;
+                && !context.lifecycle.refusesPeers()
+                && !context.lifecycle.isPaused();
     }
 
     /// Continues with the transactions for which an earlier step had no time.
@@ -216,7 +216,7 @@ final class RemoteApplier {
     /// @return whether the frame was new, and is delivered or waits for others
     private boolean receive(ReplicaId from, Arrival<Transaction> arrival) {
         var frame = arrival.frame();
-        if (context.refusesPeers() || context.isPaused || !mayTake(from, frame)) {
+        if (context.lifecycle.refusesPeers() || context.lifecycle.isPaused() || !mayTake(from, frame)) {
             return false;
         }
         var bytes = frame.bytes().length();
@@ -225,7 +225,7 @@ final class RemoteApplier {
             return false;
         }
         if (!context.fits(bytes)) {
-            logFullUntil = context.steadyTime.plus(context.retries(3));
+            logFullUntil = context.time.steady().plus(context.time.retries(3));
             return false;
         }
         if (frame.first().replica().equals(context.self)) {
@@ -314,7 +314,7 @@ final class RemoteApplier {
             var donor = tagged.first().replica();
             removalHandler.admitted(context.membership().excusedBy(donor), tagged.after());
         }
-        context.hybridClock.follow(tagged.time(), context.machineClocks.now());
+        context.time.hybrid().follow(tagged.time(), context.time.ofDay());
         context.apply(tagged, evictor::apply);
         faults.heldOrigins.checkPoison(tagged);
         context.watches.delivered(tagged, context.changedObjects.build());

@@ -65,8 +65,8 @@ final class RemovalHandler {
     }
 
     void forget(Input.Forget request) {
-        if (context.phase != Phase.COMPLETE || context.hasEnded || context.leave.isPresent()) {
-            context.reply(request.id(), new Response.Loading(context.progress()));
+        if (!context.lifecycle.isComplete() || context.lifecycle.hasEnded() || context.lifecycle.isLeaving()) {
+            context.reply(request.id(), new Response.Loading(context.lifecycle.progress()));
             return;
         }
         switch (judge(request)) {
@@ -111,22 +111,22 @@ final class RemovalHandler {
         }
         membership.leaving().keySet().forEach(this::remove);
         membership.retired().keySet().forEach(this::remove);
-        if (context.hasEnded) {
+        if (context.lifecycle.hasEnded()) {
             return;
         }
         leaveHandler.step();
         for (var admission : admissions) {
             RemovalDecision.tookTooMuch(admission.excused(), admission.donor(), context.delivered())
-                    .ifPresent(context::startOver);
+                    .ifPresent(context.lifecycle::startOver);
         }
         admissions.clear();
-        if (context.leave.isEmpty()) {
+        if (!context.lifecycle.isLeaving()) {
             removalDecision
                     .whyStartOver(context.membership(), context.delivered())
-                    .ifPresent(context::startOver);
+                    .ifPresent(context.lifecycle::startOver);
         }
         findUnknown();
-        while (!context.hasEnded && context.leave.isEmpty()) {
+        while (!context.lifecycle.hasEnded() && !context.lifecycle.isLeaving()) {
             var owed =
                     removalDecision.owed(
                             context.membership(), context.delivered(), context.stability::counted);
@@ -148,10 +148,10 @@ final class RemovalHandler {
                                 context.membership(),
                                 context.antiEntropy().peers(),
                                 context.joinDecision::isComplete);
-        unknownSince = unknown.map(_ -> unknownSince.orElse(context.steadyTime));
+        unknownSince = unknown.map(_ -> unknownSince.orElse(context.time.steady()));
         if (unknownSince.filter(this::isLongAgo).isPresent()) {
             context.stateFetcher.begin(unknown.orElseThrow());
-            unknownSince = Optional.of(context.steadyTime);
+            unknownSince = Optional.of(context.time.steady());
         }
     }
 
@@ -161,13 +161,13 @@ final class RemovalHandler {
         if (!(owed instanceof Transaction.Retired)) {
             return false;
         }
-        readySince = readySince.or(() -> Optional.of(context.steadyTime));
+        readySince = readySince.or(() -> Optional.of(context.time.steady()));
         return unknown.isPresent() || !readySince.filter(this::isLongAgo).isPresent();
     }
 
     private boolean isLongAgo(Instant then) {
-        var greeted = then.plus(context.greetings(2));
-        return !context.steadyTime.isBefore(greeted);
+        var greeted = then.plus(context.time.greetings(2));
+        return !context.time.steady().isBefore(greeted);
     }
 
     /// Accepts nothing more from a forgotten replica. Its waiting transactions are dropped:
@@ -184,8 +184,8 @@ final class RemovalHandler {
     /// A peer reports that the cluster has forgotten this replica.
     void forgottenBy(Envelope envelope, SortedSet<ReplicaId> remaining) {
         var membership = context.membership();
-        if (context.hasEnded
-                || context.leave.isPresent()
+        if (context.lifecycle.hasEnded()
+                || context.lifecycle.isLeaving()
                 || context.cluster() != envelope.cluster()) {
             return;
         }
@@ -203,7 +203,7 @@ final class RemovalHandler {
                 || isOutnumberedBy(remaining.size())
                 || RemovalDecision.givesWay(mine, remaining)) {
             if (accusations.isUpheld(envelope.from(), FORGOTTEN)) {
-                context.startOver(
+                context.lifecycle.startOver(
                         "%s says that the cluster goes on without it".formatted(envelope.from()));
             }
         } else if (RemovalDecision.givesWay(remaining, mine)) {
@@ -217,9 +217,9 @@ final class RemovalHandler {
         tellForgotten(forgotten);
         var isElsewhere =
                 phase == Phase.COMPLETE && !context.membership().ended().contains(forgotten);
-        context.joinDecision.helloOfForgotten(forgotten, isElsewhere, context.steadyTime);
-        if (isElsewhere && !context.hasEnded && isOutnumberedBy(context.joinDecision.elsewhere())) {
-            context.startOver(
+        context.joinDecision.helloOfForgotten(forgotten, isElsewhere, context.time.steady());
+        if (isElsewhere && !context.lifecycle.hasEnded() && isOutnumberedBy(context.joinDecision.elsewhere())) {
+            context.lifecycle.startOver(
                     "%s is complete, and its side has at least as many members as this one may still have"
                             .formatted(forgotten));
         }
@@ -229,7 +229,7 @@ final class RemovalHandler {
     /// side, and at most as many of them can exist as the other side has members. Then the other
     /// side is the cluster. Of several replicas with one name, only one can exist.
     private boolean isOutnumberedBy(int others) {
-        return context.phase == Phase.JOINING
+        return context.lifecycle.phase() == Phase.JOINING
                 && left().stream().map(ReplicaId::name).distinct().count() <= others
                 && left().stream().noneMatch(context.joinDecision::hears);
     }
@@ -245,7 +245,7 @@ final class RemovalHandler {
 
     void tellForgotten(ReplicaId peer) {
         var remaining = context.published().membership().remaining();
-        if (remaining.contains(context.self) && !context.hasEnded) {
+        if (remaining.contains(context.self) && !context.lifecycle.hasEnded()) {
             context.send(peer.name(), new PeerMessage.YouAreForgotten(peer, remaining));
         }
     }

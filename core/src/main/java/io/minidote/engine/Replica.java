@@ -185,7 +185,7 @@ public final class Replica {
         context.watches.replayed(tagged, context.changedObjects.build());
         if (tagged.first().replica().equals(context.self)) {
             context.directDependencies.issued();
-            context.hybridClock.follow(tagged.time(), tagged.time().instant());
+            context.time.hybrid().follow(tagged.time(), tagged.time().instant());
         } else {
             context.directDependencies.delivered(tagged);
             replayed = replayed.max(tagged.time());
@@ -255,12 +255,12 @@ public final class Replica {
 
     /// The cluster's time of day at the latest tick.
     public Instant timeOfDay() {
-        return context.machineClocks.now();
+        return context.time.ofDay();
     }
 
     /// How far the cluster's time is ahead of the machine's clock; negative if it is behind.
     public Duration correction() {
-        return context.machineClocks.correction();
+        return context.time.machines().correction();
     }
 
     /// Handles inputs in their order, and returns the actions to carry out, in their order.
@@ -271,6 +271,20 @@ public final class Replica {
     }
 
     /// The same for the inputs that a limit admits.
+    ///
+    /// After the inputs, the handlers run in an order in which each sees the results of those
+    /// before it. So work that one input makes possible ends in the same step, with one sync.
+    ///
+    /// 1. The transactions of peers and of the group are delivered. They can end the waits of
+    ///    clients.
+    /// 2. The requests that have waited run. A move confirms its hold only after them.
+    /// 3. The replica issues its own transactions: rights, steps of membership, announcements. The
+    ///    shared transaction of the clients ends first, because it already has the next dots.
+    ///    Removals come before joins, because a join may wait for the name of a removed member.
+    /// 4. Strong calls are forwarded or proposed. A fence is answered last, because it waits for
+    ///    all accepted requests.
+    /// 5. [#endBatch] makes one view of all results, and [#release] lets out the actions whose data
+    ///    is on disk. Nothing is issued after the view.
     public List<Action> step(List<Input> inputs, StepLimit limit) {
         if (!context.hasBegun()) {
             for (var input : inputs) {
@@ -469,19 +483,19 @@ public final class Replica {
 
     /// Whether clients are served.
     public boolean serves() {
-        return context.serves();
+        return context.lifecycle.serves();
     }
 
     /// Whether clients may read. Their updates are accepted, but may have to wait.
     public boolean isReadable() {
-        return context.isReadable() && !failover.isStarting();
+        return context.lifecycle.isReadable() && !failover.isStarting();
     }
 
     /// True if nothing is due within `soon` unless an input comes. Until then this replica need not
     /// be told the time.
     public boolean isIdle(Duration soon) {
-        return context.serves()
-                && context.leave.isEmpty()
+        return context.lifecycle.serves()
+                && !context.lifecycle.isLeaving()
                 && context.membership().leaving().isEmpty()
                 && writer.roomQueue.isEmpty()
                 && context.outbox.isEmpty()
@@ -518,18 +532,18 @@ public final class Replica {
 
     private void tick(Input.Tick tick) {
         context.pass(tick);
-        context.identityCheck.tick(context.steadyTime);
+        context.identityCheck.tick(context.time.steady());
         failover.tick();
-        context.removalDecision.pass(context.steadyTime);
-        context.hybridClock.follow(replayed, context.machineClocks.now());
+        context.removalDecision.pass(context.time.steady());
+        context.time.hybrid().follow(replayed, context.time.ofDay());
         replayed = HybridTime.ZERO;
         context.copies.tick();
         clientRequests.tick();
         acknowledgements.answerReady();
-        context.donor.tick(context.steadyTime);
-        context.stateFetcher.tick(context.steadyTime);
+        context.donor.tick(context.time.steady());
+        context.stateFetcher.tick(context.time.steady());
         var pulls = peerReports.hasData() && !context.stateFetcher.isBusy();
-        context.antiEntropy().tick(context.steadyTime, context.broadcast.taken(), pulls);
+        context.antiEntropy().tick(context.time.steady(), context.broadcast.taken(), pulls);
         peerReports.tick();
         faultHandler.tick();
         mergeHandler.tick();
@@ -570,7 +584,7 @@ public final class Replica {
             }
         } else if (envelope.message() instanceof PeerMessage.Sites(var sites)) {
             context.joinDecision.nearDonors.told(
-                    sites, context.copies.rule().site(), context.steadyTime);
+                    sites, context.copies.rule().site(), context.time.steady());
         } else if (envelope.message() instanceof PeerMessage.Hello hello) {
             joinHandler.hello(envelope, hello);
             failover.received(from, hello);
@@ -631,7 +645,7 @@ public final class Replica {
             case PeerMessage.Accused() -> faultHandler.accusations.accused(from);
             case PeerMessage.TimeOfDay theirs -> {
                 if (context.membership().contains(from)) {
-                    context.machineClocks.heard(from, theirs);
+                    context.time.machines().heard(from, theirs);
                 }
             }
             case PeerMessage.YouAreForgotten _ -> {}
@@ -662,8 +676,8 @@ public final class Replica {
                 "%s is stable, but only %s is delivered",
                 stable,
                 context.delivered());
-        context.changed |= context.state.stabilize(stable, context.delivered(), context.steadyTime);
-        context.changed |= context.state.forgetAnswers(context.hybridClock.last());
+        context.changed |= context.state.stabilize(stable, context.delivered(), context.time.steady());
+        context.changed |= context.state.forgetAnswers(context.time.hybrid().last());
         if (context.changed || expiryCollector.wantsView()) {
             context.changed = false;
             var view = context.view();
@@ -684,7 +698,7 @@ public final class Replica {
             mergeHandler.advancePause(failover);
         }
         if (mergeHandler.hasHandedOver()) {
-            clientRequests.endOpen(context.progress());
+            clientRequests.endOpen(context.lifecycle.progress());
         }
         context.outbox.endBatch();
     }
@@ -718,13 +732,13 @@ public final class Replica {
 
     /// Sends persisted transactions to the peers. A report ends the pause: it is a message anyway.
     private void push() {
-        if (pushPause.isOver(context.steadyTime, context.outbox)
+        if (pushPause.isOver(context.time.steady(), context.outbox)
                 || peerReports.isDue()
                 || awaitsReports()
                 || strongHandler.isUrgent()) {
             for (var own : context.outbox.takeSendable()) {
                 context.antiEntropy().persisted(own);
-                pushPause.pushed(context.steadyTime);
+                pushPause.pushed(context.time.steady());
             }
         }
         context.antiEntropy().published(context.published().clock());
@@ -746,7 +760,7 @@ public final class Replica {
         return new Status(
                 context.self,
                 context.cluster(),
-                context.phase,
+                context.lifecycle.phase(),
                 failover.progress(),
                 membership,
                 context.state.upgrade(),
@@ -755,7 +769,7 @@ public final class Replica {
                 context.delivered(),
                 context.published().clock(),
                 context.stability.stable(),
-                context.hybridClock.last(),
+                context.time.hybrid().last(),
                 peerReports.relayed.peers(),
                 context.antiEntropy().routes().sources(membership.remaining()),
                 context.broadcast.waiting(),
@@ -765,8 +779,8 @@ public final class Replica {
                 context.state.answers().size(),
                 context.watches.size(),
                 context.outbox.appended(),
-                context.hybridClock.notFollowed(),
-                context.machineClocks.compare(context.self, context.settings.maxDrift()),
+                context.time.hybrid().notFollowed(),
+                context.time.machines().compare(context.self, context.settings.maxDrift()),
                 expiryCollector.removedKeys(),
                 remoteApplier.dropped(),
                 remoteApplier.malformed(),

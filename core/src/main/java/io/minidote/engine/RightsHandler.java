@@ -71,9 +71,9 @@ final class RightsHandler {
 
     /// Whether this replica may issue transactions.
     private boolean writes() {
-        return context.phase == Phase.COMPLETE
-                && !context.hasEnded
-                && context.leave.isEmpty()
+        return context.lifecycle.isComplete()
+                && !context.lifecycle.hasEnded()
+                && !context.lifecycle.isLeaving()
                 && context.membership().remains(context.self);
     }
 
@@ -81,7 +81,7 @@ final class RightsHandler {
 
     void tick() {
         if (!context.rightsDemand.isEmpty()) {
-            context.rightsDemand.pass(context.steadyTime);
+            context.rightsDemand.pass(context.time.steady());
             ask(context.rightsDemand.all());
         }
         inherit();
@@ -131,12 +131,12 @@ final class RightsHandler {
     private record Question(ReplicaId to, long n) {}
 
     private boolean isAsked(Location counter, ReplicaId holder) {
-        return context.rightsDemand.isAsked(counter, holder, context.steadyTime);
+        return context.rightsDemand.isAsked(counter, holder, context.time.steady());
     }
 
     private void ask(Location counter, Question question) {
         if (!isAsked(counter, question.to())) {
-            context.rightsDemand.asked(counter, question.to(), context.steadyTime);
+            context.rightsDemand.asked(counter, question.to(), context.time.steady());
             var known = context.delivered().get(question.to());
             context.holdSend(
                     question.to().name(),
@@ -221,7 +221,7 @@ final class RightsHandler {
         if (ended.isEmpty()
                 || !writes()
                 || !context.removalDecision.hasListened()
-                || context.steadyTime.isBefore(nextLook)) {
+                || context.time.steady().isBefore(nextLook)) {
             return;
         }
         if (inheritance == null || !inheritance.holders.equals(ended)) {
@@ -229,7 +229,7 @@ final class RightsHandler {
         }
         var result = inheritance.step(List.copyOf(context.heardMembers()));
         nextLook =
-                context.steadyTime.plus(
+                context.time.steady().plus(
                         result == RightsSweep.Result.MORE
                                 ? PAUSE
                                 : context.settings.limits().retryAfter());
@@ -240,8 +240,8 @@ final class RightsHandler {
 
     /// Whether no next step of an heir is due soon.
     boolean isIdle(Duration soon) {
-        return !context.steadyTime.isBefore(nextLook)
-                || context.steadyTime.plus(soon).isBefore(nextLook);
+        return !context.time.steady().isBefore(nextLook)
+                || context.time.steady().plus(soon).isBefore(nextLook);
     }
 
     private boolean isHeirOf(ReplicaId ended) {

@@ -39,7 +39,7 @@ final class RuleChanges {
 
     /// Adds the rules of `strong.keys`, as far as the cluster accepts them.
     void addWanted() {
-        if (wanted.isEmpty() || !context.serves()) {
+        if (wanted.isEmpty() || !context.lifecycle.serves()) {
             return;
         }
         wanted.removeIf(context.state.strong()::has);
@@ -112,7 +112,7 @@ final class RuleChanges {
         if (!adds) {
             wanted.remove(rule);
         }
-        if (context.serves() && context.state.strong().has(rule) == adds) {
+        if (context.lifecycle.serves() && context.state.strong().has(rule) == adds) {
             return updated(false);
         }
         if (adds && isFull()) {
@@ -124,8 +124,8 @@ final class RuleChanges {
     }
 
     Response issue(StrongFact.Kind kind, StrongRule rule) {
-        if (!context.serves() || context.leave.isPresent()) {
-            return new Response.Loading(context.progress());
+        if (!context.lifecycle.serves() || context.lifecycle.isLeaving()) {
+            return new Response.Loading(context.lifecycle.progress());
         }
         if (!Capability.STRONG_KEYS.isIn(context.state.level())) {
             return new Response.Refused(writer.notYet());

@@ -93,14 +93,14 @@ final class SiteReports {
 
     /// The time between two reports while the clock changes.
     Duration interval() {
-        return context.reports(1 + members.size() / MEMBERS_PER_INTERVAL);
+        return context.time.reports(1 + members.size() / MEMBERS_PER_INTERVAL);
     }
 
     /// The channel for reports to the peer of this name; null if it gets [PeerMessage.Delivered].
     @Nullable ReportChannel channelTo(String name) {
         followMembers();
         var member = members.get(name);
-        if (member == null || context.phase != PeerMessage.Phase.COMPLETE) {
+        if (member == null || context.lifecycle.phase() != PeerMessage.Phase.COMPLETE) {
             return null;
         }
         var peer = context.joinDecision.replicaOf(name).orElse(member);
@@ -134,7 +134,7 @@ final class SiteReports {
                                 state,
                                 context.published().time(),
                                 routes().routingFor(channel.peer)),
-                        greets ? Optional.of(context.machineClocks.message()) : Optional.empty(),
+                        greets ? Optional.of(context.time.machines().message()) : Optional.empty(),
                         !context.identityCheck.isUncompared(channel.peer)
                                 && accusations.isEmpty()));
     }
@@ -178,10 +178,10 @@ final class SiteReports {
     /// would learn of the missing events only with the next greeting.
     void tellOverdue() {
         var neighbours = routes().topology().neighbours();
-        if (neighbours.isEmpty() || context.steadyTime.isBefore(nextLook)) {
+        if (neighbours.isEmpty() || context.time.steady().isBefore(nextLook)) {
             return;
         }
-        nextLook = context.steadyTime.plus(interval());
+        nextLook = context.time.steady().plus(interval());
         for (var partner : partners()) {
             var events =
                     context.broadcast

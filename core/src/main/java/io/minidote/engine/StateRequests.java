@@ -35,8 +35,8 @@ final class StateRequests {
         dropExpired();
         early.remove(from);
         if (!answer(from, ask) && ask.transfer() == 0) {
-            var kept = context.retries(2);
-            early.put(from, new Early(ask, context.steadyTime.plus(kept)));
+            var kept = context.time.retries(2);
+            early.put(from, new Early(ask, context.time.steady().plus(kept)));
         }
     }
 
@@ -50,7 +50,7 @@ final class StateRequests {
     }
 
     private void dropExpired() {
-        early.values().removeIf(request -> request.until().isBefore(context.steadyTime));
+        early.values().removeIf(request -> request.until().isBefore(context.time.steady()));
     }
 
     /// @return false if the request is too early

@@ -88,15 +88,15 @@ final class StrongHandler implements Writer.StrongPath {
     /// The participant in the group that the working state names.
     private @Nullable Participant current() {
         var group = context.state.strong().group().orElse(null);
-        if (participant != null && (context.hasEnded || !participant.group().equals(group))) {
+        if (participant != null && (context.lifecycle.hasEnded() || !participant.group().equals(group))) {
             participant.end(
-                    context.hasEnded
+                    context.lifecycle.hasEnded()
                             ? "this replica has ended"
                             : "the group of strong keys was ended or restarted");
             participant = null;
             context.antiEntropy().routes().led(null);
         }
-        if (participant == null && group != null && context.serves()) {
+        if (participant == null && group != null && context.lifecycle.serves()) {
             participant = new Participant(host, group);
             nextPlan = Instant.MIN;
         }
@@ -139,7 +139,7 @@ final class StrongHandler implements Writer.StrongPath {
             case Input.RestartGroup(var id) ->
                     context.reply(
                             id,
-                            context.serves() && context.state.strong().isEmpty()
+                            context.lifecycle.serves() && context.state.strong().isEmpty()
                                     ? new Response.Refused("no key is strong, so there is no group")
                                     : rules.issue(StrongFact.Kind.RESTARTED, StrongFact.NO_RULE));
         }
@@ -175,7 +175,7 @@ final class StrongHandler implements Writer.StrongPath {
         var to = current();
         var most = context.settings.waitingRequests();
         Optional<Response> refusal;
-        if (to == null || context.leave.isPresent()) {
+        if (to == null || context.lifecycle.isLeaving()) {
             refusal =
                     Optional.of(
                             new Response.NoQuorum(
@@ -336,10 +336,10 @@ final class StrongHandler implements Writer.StrongPath {
     }
 
     private void answerOrRunHere(CallId id, Intent intent, Object result) {
-        if (result instanceof Response.NoQuorum && !context.hasEnded) {
+        if (result instanceof Response.NoQuorum && !context.lifecycle.hasEnded()) {
             open.remove(id);
             returned.add(
-                    new Input.Update(id, VectorClock.EMPTY, context.now, withoutGroup(intent)));
+                    new Input.Update(id, VectorClock.EMPTY, context.time.now(), withoutGroup(intent)));
         } else {
             answer(id, result);
         }
@@ -351,7 +351,7 @@ final class StrongHandler implements Writer.StrongPath {
             case Response response -> reply(id, response);
             case Intent.Outcome.Expects expects when open.remove(id, true) ->
                     returned.add(
-                            new Input.Update(id, VectorClock.EMPTY, context.now, expects.again()));
+                            new Input.Update(id, VectorClock.EMPTY, context.time.now(), expects.again()));
             case Intent.Outcome.Expects expects ->
                     reply(id, new Response.Updated(context.replyClock(), expects.otherwise()));
             default -> {
@@ -372,7 +372,7 @@ final class StrongHandler implements Writer.StrongPath {
 
     private void reply(CallId id, Response response) {
         open.remove(id);
-        if (context.hasEnded) { // held replies never leave
+        if (context.lifecycle.hasEnded()) { // held replies never leave
             context.replyNow(id, new Response.Unknown("this replica has ended"));
         } else {
             context.reply(id, response);
@@ -407,16 +407,16 @@ final class StrongHandler implements Writer.StrongPath {
         if (it != null) {
             it.step();
         }
-        if (context.serves()
-                && !context.steadyTime.isBefore(nextPlan)
+        if (context.lifecycle.serves()
+                && !context.time.steady().isBefore(nextPlan)
                 && context.published().strong().epoch().equals(context.state.strong().epoch())) {
-            nextPlan = context.steadyTime.plus(context.settings.limits().reportEvery());
+            nextPlan = context.time.steady().plus(context.settings.limits().reportEvery());
             configure(it);
         }
     }
 
     private void configure(@Nullable Participant it) {
-        if (it != null && context.leave.filter(leave -> leave.hasTurn).isPresent()) {
+        if (it != null && context.lifecycle.leave().filter(leave -> leave.hasTurn).isPresent()) {
             it.announceLeave();
         }
         var next =
@@ -438,7 +438,7 @@ final class StrongHandler implements Writer.StrongPath {
 
     /// Sends and proposes what has waited for the disk.
     void flush() {
-        if (participant != null && context.serves()) {
+        if (participant != null && context.lifecycle.serves()) {
             participant.flush();
         }
     }

@@ -84,8 +84,8 @@ final class UpgradeHandler {
     ///
     /// @return the reason if it was refused
     Optional<Response> changeHold(boolean holds) {
-        if (!context.isActive()) {
-            return Optional.of(new Response.Loading(context.progress()));
+        if (!context.lifecycle.isActive()) {
+            return Optional.of(new Response.Loading(context.lifecycle.progress()));
         }
         var upgrade = context.state.upgrade();
         var hold = upgrade.hold();
@@ -101,7 +101,7 @@ final class UpgradeHandler {
         if (wantsHold && hasJustFounded()) {
             announceLevel(); // a new cluster has no earlier release to go back to
         }
-        wantsHold = wantsHold && !(context.isActive() && changeHold(true).isEmpty());
+        wantsHold = wantsHold && !(context.lifecycle.isActive() && changeHold(true).isEmpty());
         if (!wantsHold) {
             announceLevel();
         }
@@ -121,8 +121,8 @@ final class UpgradeHandler {
         if (!release.announces()
                 || isKnown && required >= release.level() // nearly always
                 || !context.membership().remains(context.self)
-                || context.hasEnded
-                || context.leave.isPresent()) {
+                || context.lifecycle.hasEnded()
+                || context.lifecycle.isLeaving()) {
             return;
         }
         var common = upgrade.hold().limit(release.level());
@@ -139,7 +139,7 @@ final class UpgradeHandler {
     /// Announces the site of this replica, if the members know another one.
     void announceSite() {
         var site = context.copies.rule().site();
-        if (!site.equals(context.state.upgrade().sites().of(context.self)) && context.isActive()) {
+        if (!site.equals(context.state.upgrade().sites().of(context.self)) && context.lifecycle.isActive()) {
             var before = context.state.get(Upgrade.key(context.self));
             var _ = writer.issue(MemberSites.announcement(context.self, before, site));
         }

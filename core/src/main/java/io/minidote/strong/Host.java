@@ -109,7 +109,7 @@ public final class Host {
 
     /// The time that waiting is measured by.
     Instant now() {
-        return context.steadyTime;
+        return context.time.steady();
     }
 
     /// Whether the time of a number of greetings has passed since a moment.
@@ -129,27 +129,27 @@ public final class Host {
 
     /// The time of the next transaction.
     HybridTime nextTime() {
-        return context.nextTime();
+        return context.time.next();
     }
 
     /// The time that decides which keys have expired.
     HybridTime expiryTime() {
-        return context.expiryTime();
+        return context.time.expiry();
     }
 
     /// Whether a time comes from a clock that was far ahead.
     boolean isFarAhead(HybridTime time) {
-        return time.compareTo(context.hybridClock.horizon()) > 0;
+        return time.compareTo(context.time.hybrid().horizon()) > 0;
     }
 
     /// The time of day at a member, as far as it is known here and close to the cluster's time.
     Instant clock(ReplicaId member) {
-        return context.machineClocks.at(member);
+        return context.time.machines().at(member);
     }
 
     /// The latest time that other replicas may have received.
     HybridTime toldTime() {
-        return context.hybridClock.latest();
+        return context.time.hybrid().latest();
     }
 
     /// The intent of a command; null if this replica has no door that reads commands.

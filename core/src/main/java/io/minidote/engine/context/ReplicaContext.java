@@ -62,10 +62,9 @@ import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
-/// The context that the handlers of one replica share: its identity, data, progress and time.
+/// The context that the handlers of one replica share: its identity, data and peers, its
+/// [Lifecycle] and its [ReplicaTime].
 public final class ReplicaContext {
-
-    private static final Duration AHEAD = Durations.times(MachineClocks.CLOSE, 2);
 
     public final ReplicaId self;
     public final Settings settings;
@@ -74,7 +73,8 @@ public final class ReplicaContext {
     public final CausalBroadcast<Transaction> broadcast;
     public final Stability stability;
     public final DirectDependencies directDependencies;
-    public final HybridClock hybridClock;
+    public final ReplicaTime time;
+    public final Lifecycle lifecycle = new Lifecycle(this);
     public final Outbox outbox;
     public final JoinDecision joinDecision;
     public final RemovalDecision removalDecision;
@@ -97,30 +97,12 @@ public final class ReplicaContext {
 
     private Optional<SentBounds> sentBounds = Optional.empty();
 
-    /// The phase in the published view: a founding or join counts once it is on disk.
-    public Phase phase = Phase.EMPTY;
-
-    /// Whether this replica has ended, because it has left or continues as a new one. Then it
-    /// issues no more events.
-    public boolean hasEnded;
-
-    /// Whether it has ended for a merge in place. Then it accepts no frames either.
-    public boolean isPaused;
-
     /// The limit of the running step.
     public StepLimit stepLimit = StepLimit.NONE;
 
     public final Shortage shortage = new Shortage();
 
-    /// Whether the members refuse this node as expelled. Its updates would reach none of them.
-    public boolean isExpelled;
-
-    /// Whether requests wait until the view has what the members showed after a start or a freeze.
-    public boolean isCatchingUp;
-
     private boolean savesMemory;
-
-    public Optional<Leave> leave = Optional.empty();
 
     /// Whether the working state differs from what was last handed out for publishing.
     public boolean changed;
@@ -139,22 +121,8 @@ public final class ReplicaContext {
     /// The dependencies of the latest of them.
     public VectorClock unopposedAfter = VectorClock.EMPTY;
 
-    /// The time that deadlines are compared with, as of the last tick.
-    public Instant now = Instant.EPOCH;
-
-    /// The time that waiting is measured by. It never goes back, even if [#now] does.
-    public Instant steadyTime = Instant.EPOCH;
-
-    /// The time of day, which may jump.
-    public final MachineClocks machineClocks;
-
-    /// The members whose clocks are compared.
-    private Membership timed = Membership.NONE;
-
     /// The objects that the current transaction has changed.
     public final ChangedObjects.Builder changedObjects = new ChangedObjects.Builder();
-
-    private String progress = "starting";
 
     public ReplicaContext(ReplicaId self, Settings settings, SavedState saved) {
         this.self = self;
@@ -176,8 +144,7 @@ public final class ReplicaContext {
                         Optional.of(lostWrites));
         stability = new Stability(saved.view().stable());
         directDependencies = new DirectDependencies(saved.heads().isEmpty());
-        hybridClock = new HybridClock(saved.time(), settings.maxDrift());
-        machineClocks = new MachineClocks(saved.time().instant());
+        time = new ReplicaTime(settings, saved.time());
         outbox = new Outbox(saved.appends(), saved.view());
         outbox.chains.merge(saved.view().clock(), saved.chains());
         var silentAfter = Durations.times(settings.limits().helloEvery(), 5);
@@ -190,7 +157,7 @@ public final class ReplicaContext {
                         silentAfter);
         removalDecision = new RemovalDecision(self, silentAfter);
         watches = new Watches(settings.watches(), settings.freshCluster(), saved.view().clock());
-        keyChangeFeed = new KeyChangeFeed(state, this::expiryTime);
+        keyChangeFeed = new KeyChangeFeed(state, time::expiry);
         blockedUpdates = new BlockedUpdates(settings.expectingRequests());
         rightsDemand = new RightsDemand(settings.limits().retryAfter());
         transit = new Transit(settings.freshCluster(), settings.limits().retryAfter(), this::send);
@@ -238,7 +205,7 @@ public final class ReplicaContext {
     public void begin(Predicate<ReplicaId> waits) {
         outbox.begin(view());
         watches.published(published(), outbox::emit);
-        phase = phaseOf(published().membership());
+        lifecycle.begin();
         sentBounds =
                 Optional.of(
                         new SentBounds(published().clock(), this::accepts, this::withholdsFrom));
@@ -256,44 +223,6 @@ public final class ReplicaContext {
 
     public AntiEntropy antiEntropy() {
         return antiEntropy.orElseThrow();
-    }
-
-    /// Whether clients are served: it is complete, and may continue under this identity.
-    public boolean serves() {
-        return phase == Phase.COMPLETE && !hasEnded && !isExpelled && identityCheck.isPassed();
-    }
-
-    /// Whether it [#serves], and remains a member.
-    public boolean isActive() {
-        return serves() && leave.isEmpty() && membership().remains(self);
-    }
-
-    /// Whether clients may read. Updates wait while members compare what they have of this replica.
-    public boolean isReadable() {
-        return phase == Phase.COMPLETE
-                && !hasEnded
-                && !isExpelled
-                && !hasAnnouncedLeave()
-                && (identityCheck.isPassed() || !identityCheck.isNameInUse());
-    }
-
-    /// Whether this replica has begun its own forgetting. That event may never reach a member. So
-    /// no client may get a clock with it: all members would refuse that clock.
-    public boolean hasAnnouncedLeave() {
-        return leave.isPresent() && membership().isForgotten(self);
-    }
-
-    /// Whether this replica takes a ticket to leave. Earlier releases don't.
-    public boolean leavesInTurn() {
-        return Capability.LEAVE_TICKETS.isIn(settings.release().level());
-    }
-
-    /// Whether a leave keeps this replica from accepting the updates of peers. After its
-    /// announcement, no member would get them from it.
-    public boolean refusesPeers() {
-        return leave.isPresent()
-                ? hasAnnouncedLeave() || !leavesInTurn()
-                : hasEnded && membership().ended().contains(self);
     }
 
     /// Whether a clock has transactions of an earlier group that no member has, and that are
@@ -341,13 +270,13 @@ public final class ReplicaContext {
 
     /// The working state as a view. It may contain updates that are not on disk yet.
     public View view() {
-        hybridClock.reach(machineClocks.now());
+        time.hybrid().reach(time.ofDay());
+        var last = time.hybrid().last();
+        var expiry = time.expiry();
         return state.view(
                 delivered(),
                 stability.stable(),
-                state.expiryIndex().isEmpty() && hybridClock.last().compareTo(expiryTime()) < 0
-                        ? hybridClock.last()
-                        : expiryTime(),
+                state.expiryIndex().isEmpty() && last.compareTo(expiry) < 0 ? last : expiry,
                 hasBegun() ? ExpiryIndex.STEP : Integer.MAX_VALUE); // no client waits for the first
     }
 
@@ -358,7 +287,7 @@ public final class ReplicaContext {
                 outbox.appended(),
                 view(),
                 broadcast.heads(),
-                hybridClock.last(),
+                time.hybrid().last(),
                 Capability.FAULT_REPORTS.isIn(state.level())
                         ? outbox.chains.ends()
                         : new TreeMap<>());
@@ -368,13 +297,6 @@ public final class ReplicaContext {
     public long cluster() {
         var founded = published().membership().cluster();
         return founded != 0 ? founded : joinDecision.adopted();
-    }
-
-    public Phase phaseOf(Membership membership) {
-        if (membership.cluster() == 0) {
-            return Phase.EMPTY;
-        }
-        return membership.contains(self) ? Phase.COMPLETE : Phase.JOINING;
     }
 
     /// Whether the log has room for one more frame beside all waiting ones, which are appended as
@@ -408,53 +330,11 @@ public final class ReplicaContext {
 
     // --- time
 
-    /// The time in which a request is repeated `count` times.
-    public Duration retries(int count) {
-        return Durations.times(settings.limits().retryAfter(), count);
-    }
-
-    /// The time in which each peer is greeted `count` times: a second each, except in the
-    /// simulator.
-    public Duration greetings(int count) {
-        return Durations.times(settings.limits().helloEvery(), count);
-    }
-
-    /// The time in which the clock is reported `count` times.
-    public Duration reports(int count) {
-        return Durations.times(settings.limits().reportEvery(), count);
-    }
-
     public void pass(Input.Tick tick) {
-        steadyTime =
-                tick.now().isAfter(now)
-                        ? steadyTime.plus(Duration.between(now, tick.now()))
-                        : steadyTime;
-        now = tick.now();
-        transit.tick(steadyTime);
-        if (!membership().equals(timed)) {
-            timed = membership();
-            machineClocks.retain(timed::contains);
-        }
-        machineClocks.tick(tick.clock(), steadyTime);
-        var timeOfDay = machineClocks.now();
-        hybridClock.tick(timeOfDay);
-        stability.ignoreTimesAfter(hybridClock.horizon());
-        outbox.timeMarker.tick(timeOfDay, steadyTime);
-    }
-
-    /// The time that decides which keys have expired. It is the hybrid time as long as that is
-    /// close to the time of day: keys that had expired at the time of a known event have then
-    /// expired here, too. A hybrid time further ahead comes from a clock that was wrong.
-    public HybridTime expiryTime() {
-        var now = HybridTime.at(machineClocks.now());
-        return hybridClock.last().millis() - now.millis() > AHEAD.toMillis()
-                ? now
-                : now.max(hybridClock.last());
-    }
-
-    /// The time of the next transaction.
-    public HybridTime nextTime() {
-        return hybridClock.next(machineClocks.now());
+        time.pass(tick, membership());
+        transit.tick(time.steady());
+        stability.ignoreTimesAfter(time.hybrid().horizon());
+        outbox.timeMarker.tick(time.ofDay(), time.steady());
     }
 
     // --- applied transactions
@@ -496,28 +376,7 @@ public final class ReplicaContext {
         changed = true;
     }
 
-    /// Ends this replica. `action` makes the node continue as a new one.
-    public void end(String words, Action action) {
-        if (!hasEnded) {
-            hasEnded = true;
-            progress = words;
-            outbox.emit(action);
-        }
-    }
-
-    /// Ends this replica. The node archives its data, and joins as a new one.
-    public void startOver(String why) {
-        end(
-                "starting over as a new replica: " + why,
-                new Action.StartOver(why, OptionalLong.empty()));
-    }
-
-    /// Ends this replica for a merge in place.
-    public void pause(String words) {
-        progress(words);
-        hasEnded = true;
-        isPaused = true;
-    }
+    // --- identity
 
     /// Whether a peer has yet to report which runs of this replica it knows.
     public boolean compares(ReplicaId peer) {
@@ -539,49 +398,13 @@ public final class ReplicaContext {
     public void meet(ReplicaId peer, VectorClock clock) {
         var known = clock.get(self);
         if (known > delivered().get(self) && !compares(peer)) {
-            end(
-                    "starting again as a new replica",
-                    new Action.Renew(
-                            "%s knows %s:%d, but here only %d are known"
-                                    .formatted(peer, self, known, delivered().get(self))));
+            lifecycle.renew(
+                    "%s knows %s:%d, but here only %d are known"
+                            .formatted(peer, self, known, delivered().get(self)));
         }
     }
 
-    // --- progress and messages
-
-    public String progress() {
-        if (isPaused) {
-            return progress;
-        }
-        if (isExpelled) {
-            return "the cluster has expelled this node";
-        }
-        if (hasAnnouncedLeave()) {
-            return "leaving the cluster";
-        }
-        if (!identityCheck.isPassed()) {
-            return identityCheck.progress();
-        }
-        var fetched = stateFetcher.progress();
-        if (fetched.isPresent()) {
-            return "%s: %s"
-                    .formatted(phase == Phase.COMPLETE ? "catching up" : progress, fetched.get());
-        }
-        var known = delivered();
-        for (var peer : antiEntropy().peers()) {
-            known = known.join(peer.clock());
-        }
-        return phase == Phase.JOINING
-                ? "%s: %d of %d updates".formatted(progress, delivered().total(), known.total())
-                : progress;
-    }
-
-    public void progress(String words) {
-        if (!isPaused && !words.equals(progress)) {
-            progress = words;
-            note(words);
-        }
-    }
+    // --- replies and messages
 
     public void note(String text) {
         outbox.emit(new Action.Note(text));

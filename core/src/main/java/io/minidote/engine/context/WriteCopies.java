@@ -80,12 +80,12 @@ public final class WriteCopies {
     }
 
     public void tick() {
-        if (isStarting && context.serves() && !context.isCatchingUp) {
+        if (isStarting && context.lifecycle.serves() && !context.lifecycle.isCatchingUp()) {
             if (startEnds.equals(Instant.MAX)) {
                 startEnds =
-                        context.steadyTime.plus(Collections.min(List.of(START, rule.timeout())));
+                        context.time.steady().plus(Collections.min(List.of(START, rule.timeout())));
             }
-            isStarting = context.steadyTime.isBefore(startEnds) && !isEnough(reachable());
+            isStarting = context.time.steady().isBefore(startEnds) && !isEnough(reachable());
         }
     }
 
@@ -140,7 +140,7 @@ public final class WriteCopies {
         if (required.isEmpty() || !required.remove(reply.to())) {
             return false;
         }
-        held.add(new Held(reply, context.replyClock(), context.steadyTime.plus(rule.timeout())));
+        held.add(new Held(reply, context.replyClock(), context.time.steady().plus(rule.timeout())));
         return true;
     }
 
@@ -153,7 +153,7 @@ public final class WriteCopies {
             if (copied.covers(first.clock()) || isCopied(first.clock())) {
                 copied = first.clock();
                 context.outbox.emit(first.reply());
-            } else if (context.hasEnded || !context.steadyTime.isBefore(first.until())) {
+            } else if (context.lifecycle.hasEnded() || !context.time.steady().isBefore(first.until())) {
                 giveUp(first);
             } else {
                 return;
@@ -171,7 +171,7 @@ public final class WriteCopies {
         unknown++;
         overdue = late.clock();
         var why =
-                context.hasEnded
+                context.lifecycle.hasEnded()
                         ? "this replica has ended"
                         : describe(
                                 count(member -> has(member, overdue)),

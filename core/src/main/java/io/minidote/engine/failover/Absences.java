@@ -53,7 +53,7 @@ final class Absences {
 
     /// @param ready the names of the members that are ready now
     void step(List<String> ready) {
-        var now = context.steadyTime;
+        var now = context.time.steady();
         for (var name : ready) {
             if (known.add(name) && serving != null) {
                 absences.put(name, new Absence(serving));
@@ -80,9 +80,9 @@ final class Absences {
                 && presence.isOlder(handedBack.getOrDefault(name, Instant.MIN), APART)) {
             absences.remove(name);
             handedBack.put(name, presence.now());
-            var age = Duration.between(absence.began, context.steadyTime);
+            var age = Duration.between(absence.began, context.time.steady());
             context.outbox.emit(
-                    new Action.HandBack(name, age.plus(context.greetings(NOTICED_AFTER))));
+                    new Action.HandBack(name, age.plus(context.time.greetings(NOTICED_AFTER))));
         }
     }
 }

@@ -53,7 +53,7 @@ final class ClockRound {
     }
 
     private boolean isLate(Instant then, Instant now) {
-        return !now.isBefore(then.plus(context.reports(REPORTS)));
+        return !now.isBefore(then.plus(context.time.reports(REPORTS)));
     }
 
     /// An answer to a later round counts for this one, too.

@@ -65,7 +65,7 @@ final class Drains {
 
     /// @return whether the drain is over
     private boolean answer(Draining drain) {
-        var hadClients = context.isReadable() || context.isPaused;
+        var hadClients = context.lifecycle.isReadable() || context.lifecycle.isPaused();
         if (!hadClients || presence.others().isEmpty()) {
             drain.then.accept(0);
             return true;
@@ -94,7 +94,7 @@ final class Drains {
             obstacles.add("requests on strong keys are unanswered");
         }
         if (!obstacles.isEmpty()) {
-            if (drain.deadline.isAfter(context.now)) {
+            if (drain.deadline.isAfter(context.time.now())) {
                 return false;
             }
             context.outbox.emit(new Action.DrainExpired(String.join(", ", obstacles)));

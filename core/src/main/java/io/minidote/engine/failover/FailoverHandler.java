@@ -86,7 +86,7 @@ public final class FailoverHandler {
     }
 
     public boolean isIdle() {
-        return !context.isCatchingUp
+        return !context.lifecycle.isCatchingUp()
                 && longCatchUp.current() == null
                 && barriers.isEmpty()
                 && drains.isEmpty()
@@ -95,11 +95,11 @@ public final class FailoverHandler {
 
     /// The progress of the replica, in words.
     public String progress() {
-        var wait = context.isCatchingUp ? catchUp : longCatchUp.current();
-        if (!context.isCatchingUp && wait == null
-                || !context.serves()
+        var wait = context.lifecycle.isCatchingUp() ? catchUp : longCatchUp.current();
+        if (!context.lifecycle.isCatchingUp() && wait == null
+                || !context.lifecycle.serves()
                 || context.stateFetcher.progress().isPresent()) {
-            return context.progress();
+            return context.lifecycle.progress();
         }
         return wait == null ? "catching up" : "catching up: " + wait.progress();
     }
@@ -109,7 +109,7 @@ public final class FailoverHandler {
             case Input.CatchUp(var wanted) -> {
                 settings = wanted;
                 beginCatchUp();
-                isStarting = context.isCatchingUp;
+                isStarting = context.lifecycle.isCatchingUp();
             }
             case Input.Barrier(var id) -> barriers.add(id);
             case Input.Fence _, Input.ClientsHeld _ ->
@@ -146,14 +146,18 @@ public final class FailoverHandler {
     /// Whether clients are served that could move to another member.
     public boolean hasMovableClients() {
         return settings != null
-                && context.isReadable()
+                && context.lifecycle.isReadable()
                 && !isStarting
                 && !presence.others().isEmpty();
     }
 
     private void beginCatchUp() {
         catchUp = null;
-        context.isCatchingUp = settings != null && settings.catchUp().isPositive();
+        if (settings != null && settings.catchUp().isPositive()) {
+            context.lifecycle.beginCatchUp();
+        } else {
+            context.lifecycle.endCatchUp();
+        }
     }
 
     private void noteChange() {
@@ -217,7 +221,7 @@ public final class FailoverHandler {
     public void step() {
         var wanted = settings;
         if (wanted != null) {
-            if (context.isCatchingUp && context.serves()) {
+            if (context.lifecycle.isCatchingUp() && context.lifecycle.serves()) {
                 stepCatchUp(wanted);
             }
             if (wanted.reportsBacklog()) {
@@ -227,7 +231,7 @@ public final class FailoverHandler {
                 look(wanted);
             }
         }
-        if (!barriers.isEmpty() && (catchUp == null || !context.serves())) {
+        if (!barriers.isEmpty() && (catchUp == null || !context.lifecycle.serves())) {
             overdue.pull();
             barriers.step(awaitsAllMembers ? Collections.emptySet() : overdue.suspects());
         }
@@ -260,7 +264,7 @@ public final class FailoverHandler {
             }
         }
         catchUp = null;
-        context.isCatchingUp = false;
+        context.lifecycle.endCatchUp();
         isStarting = false;
         noteChange();
     }
@@ -282,9 +286,9 @@ public final class FailoverHandler {
     }
 
     private boolean isReady() {
-        return context.isReadable()
-                && !context.isCatchingUp
-                && context.leave.isEmpty()
+        return context.lifecycle.isReadable()
+                && !context.lifecycle.isCatchingUp()
+                && !context.lifecycle.isLeaving()
                 && !isStopping
                 && !isTroubled;
     }
@@ -302,15 +306,15 @@ public final class FailoverHandler {
         ready = readyNow;
         wasReady = isReady();
         nextLook = presence.now().plus(context.settings.limits().reportEvery());
-        if (wanted.handsBack() && context.isReadable() && !context.isCatchingUp && !isStopping) {
+        if (wanted.handsBack() && context.lifecycle.isReadable() && !context.lifecycle.isCatchingUp() && !isStopping) {
             absences.step(ready);
         }
         awaitsAllMembers =
                 switch (wanted.barrier()) {
                     case CHANGES ->
-                            context.isCatchingUp
+                            context.lifecycle.isCatchingUp()
                                     || !others.isEmpty() && !presence.isOlder(changed, BARRIER_FOR);
-                    case ALWAYS -> context.isCatchingUp || !others.isEmpty();
+                    case ALWAYS -> context.lifecycle.isCatchingUp() || !others.isEmpty();
                     case OFF -> false;
                 };
         if (wanted.barrier() != FailoverSettings.BarrierMode.OFF) {
@@ -318,7 +322,7 @@ public final class FailoverHandler {
         }
         var hasBarrier = awaitsAllMembers || !overdue.isEmpty();
         var admit =
-                new Action.Admit(hasBarrier, context.isCatchingUp, longCatchUp.current() != null);
+                new Action.Admit(hasBarrier, context.lifecycle.isCatchingUp(), longCatchUp.current() != null);
         if (!admit.equals(admitted)) {
             admitted = admit;
             context.outbox.emit(admit);

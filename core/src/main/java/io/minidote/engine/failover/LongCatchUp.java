@@ -41,7 +41,7 @@ final class LongCatchUp {
     }
 
     void step(Duration longTransfer) {
-        if (!context.stateFetcher.isAdvancing() || current != null || !context.serves()) {
+        if (!context.stateFetcher.isAdvancing() || current != null || !context.lifecycle.serves()) {
             idle = presence.now();
         } else if (presence.now().isBefore(resumesUntil)
                 || !presence.now().isBefore(idle.plus(longTransfer))) {

@@ -54,15 +54,15 @@ final class Presence {
     }
 
     boolean isOlder(Instant then, int greetings) {
-        return !now.isBefore(then.plus(context.greetings(greetings)));
+        return !now.isBefore(then.plus(context.time.greetings(greetings)));
     }
 
     /// @return whether this replica has paused
     boolean tick() {
-        var passed = Duration.between(lastTick, context.steadyTime);
+        var passed = Duration.between(lastTick, context.time.steady());
         var most = context.settings.limits().helloEvery();
         var isLong = passed.compareTo(most) > 0;
-        lastTick = context.steadyTime;
+        lastTick = context.time.steady();
         now = now.plus(isLong ? most : passed);
         return isLong;
     }
@@ -143,7 +143,7 @@ final class Presence {
     /// it writes.
     boolean isQuiet(ReplicaId member) {
         var contact = contact(member);
-        var pause = context.reports(2);
+        var pause = context.time.reports(2);
         return contact == null
                 || !now.isBefore(contact.heard.plus(pause))
                         && !context.transit.isArrivingInPieces(member.name());

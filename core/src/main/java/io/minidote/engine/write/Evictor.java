@@ -123,7 +123,7 @@ public final class Evictor {
     }
 
     private boolean mayWrite() {
-        return context.serves() && context.leave.isEmpty();
+        return context.lifecycle.serves() && !context.lifecycle.isLeaving();
     }
 
     private boolean canEvict() {
@@ -314,14 +314,14 @@ public final class Evictor {
         remains.recount();
         removeFragments();
         // Also without a policy: one may be chosen before the next tick.
-        eviction.setTime(context.steadyTime.toEpochMilli());
+        eviction.setTime(context.time.steady().toEpochMilli());
         if (!eviction.isOn()) {
             ceiling = Long.MAX_VALUE;
             isExhausted = false;
             return;
         }
-        if (!context.steadyTime.isBefore(nextLook)) {
-            nextLook = context.steadyTime.plus(PAUSE);
+        if (!context.time.steady().isBefore(nextLook)) {
+            nextLook = context.time.steady().plus(PAUSE);
             victims.followSize(context.published().objects());
             // The larger one lets full replicas catch up after a partition: only then do remains
             // go.
@@ -344,7 +344,7 @@ public final class Evictor {
             isExhausted = false;
             return;
         }
-        if (!eviction.isOn() || !mayWrite() || context.steadyTime.isBefore(nextSearch)) {
+        if (!eviction.isOn() || !mayWrite() || context.time.steady().isBefore(nextSearch)) {
             return;
         }
         writer.endShared();
@@ -354,7 +354,7 @@ public final class Evictor {
             var keys =
                     victims.choose(
                             weight() - ceiling + Math.min(MARGIN, limit() / 64),
-                            context.expiryTime(),
+                            context.time.expiry(),
                             (key, slot) ->
                                     !spared.contains(key)
                                             && !context.state
@@ -369,7 +369,7 @@ public final class Evictor {
             lacksLog = isExhausted && !keys.isEmpty();
         }
         if (isExhausted && spared.isEmpty() && victims.searchedLong()) {
-            nextSearch = context.steadyTime.plus(PAUSE);
+            nextSearch = context.time.steady().plus(PAUSE);
         }
     }
 

@@ -78,7 +78,7 @@ public final class PartsWriter {
 
     /// The same for a transaction that no client has requested.
     public @Nullable Response issue(Transaction transaction, VectorClock seen) {
-        return write(transaction, seen, context.nextTime(), writer::deliver);
+        return write(transaction, seen, context.time.next(), writer::deliver);
     }
 
     private @Nullable Response write(
@@ -126,8 +126,8 @@ public final class PartsWriter {
     /// Removes the parts of a transaction that a crash has interrupted.
     public void discardLeftOver() {
         if (mayHaveLeftOver
-                && context.serves()
-                && context.leave.isEmpty()
+                && context.lifecycle.serves()
+                && !context.lifecycle.isLeaving()
                 && (!Parts.exist(context.state, context.self)
                         || writer.issue(new Transaction.Assembled(0)).isEmpty())) {
             var _ = Parts.take(context.state, context.self);

@@ -76,7 +76,7 @@ final class Remains {
     boolean freesAtOnce(Location key, Slot slot) {
         var seen = context.delivered();
         var dot = new Dot(context.self, seen.get(context.self) + 1);
-        var stamp = new Stamp(dot, dot, seen, context.hybridClock.last());
+        var stamp = new Stamp(dot, dot, seen, context.time.hybrid().last());
         var left = slot;
         for (var type : slot.expiring()) {
             left = reset(left, type, stamp);

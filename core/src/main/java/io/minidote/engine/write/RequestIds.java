@@ -54,6 +54,6 @@ public final class RequestIds {
     long growth(Optional<RequestRecord> once) {
         return once.isEmpty()
                 ? 0
-                : context.state.growth(once.get(), context.nextDot(), context.hybridClock.last());
+                : context.state.growth(once.get(), context.nextDot(), context.time.hybrid().last());
     }
 }

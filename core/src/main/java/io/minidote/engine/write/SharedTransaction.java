@@ -94,7 +94,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
                         view,
                         at.frame().next(),
                         at.now(),
-                        context.hybridClock.latest());
+                        context.time.hybrid().latest());
         builder.markUnopposed(at.unopposed());
         if (isShared) {
             builder.share(this, at.frame().dots());
@@ -106,9 +106,9 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         var first = context.nextDot();
         var after = context.delivered();
         var start =
-                new Stamp(first, first, view == null ? after : view.clock(), context.nextTime());
+                new Stamp(first, first, view == null ? after : view.clock(), context.time.next());
         // A clock may have been corrected since: what the view hides stays hidden.
-        var now = view == null ? context.expiryTime() : context.expiryTime().max(view.time());
+        var now = view == null ? context.time.expiry() : context.time.expiry().max(view.time());
         var isUnopposed = view == null && !context.hasOldView && context.state.isAlone();
         out.limit(context.settings.limits().transactionBytes() + BEYOND);
         open =
@@ -162,7 +162,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
     private void commit(Tagged<Transaction> tagged, OwnFrame own, boolean isUnopposed) {
         context.broadcast.deliver(tagged);
         context.state.remember(tagged);
-        context.hybridClock.follow(tagged.time(), tagged.time().instant());
+        context.time.hybrid().follow(tagged.time(), tagged.time().instant());
         context.applied(tagged, own);
         if (isUnopposed) {
             context.unopposedUpTo = own.whole().last();

@@ -142,7 +142,7 @@ public final class Writer {
         if (ids.answerAgain(commit.id(), commit.intent())) {
             return;
         }
-        var now = context.expiryTime();
+        var now = context.time.expiry();
         var changed =
                 commit.unchanged().stream()
                         .filter(key -> !context.state.shows(key, view, now))
@@ -273,7 +273,7 @@ public final class Writer {
                             context.blockedUpdates.size()
                                     + " requests already wait for objects to come"));
         } else {
-            context.blockedUpdates.add(id, expects, context.steadyTime);
+            context.blockedUpdates.add(id, expects, context.time.steady());
             if (!expects.meanwhile().isEmpty()) {
                 commitUnasked(expects.meanwhile(), Writer::draftEach);
             }
@@ -284,7 +284,7 @@ public final class Writer {
     /// next one can't take an element before them.
     public void serveBlocked() {
         if (context.blockedUpdates.size() > 0
-                && !context.hasEnded
+                && !context.lifecycle.hasEnded()
                 && context.state.move().takesWrites()) {
             if (roomQueue.admits(Stage.BLOCKED)) {
                 context.blockedUpdates.serve(object -> isThere(object), this::tryAgain);
@@ -295,7 +295,7 @@ public final class Writer {
     }
 
     private <S extends Crdt<S, O, E>, O, E> boolean isThere(Key<S, O, E> object) {
-        return context.state.get(object, context.expiryTime()).exists();
+        return context.state.get(object, context.time.expiry()).exists();
     }
 
     /// Runs a blocked update again.
@@ -304,7 +304,7 @@ public final class Writer {
     private boolean tryAgain(BlockedUpdates.Update update) {
         var expects = execute(update.id(), null, update.expects().again());
         expects.ifPresent(
-                it -> context.blockedUpdates.retry(update, it.retry(), context.steadyTime));
+                it -> context.blockedUpdates.retry(update, it.retry(), context.time.steady()));
         return expects.isEmpty();
     }
 
@@ -333,9 +333,9 @@ public final class Writer {
     /// @return the objects that it waits for, if it is blocked
     private Optional<Intent.Outcome.Expects> execute(
             CallId id, @Nullable View view, Intent intent) {
-        if (context.hasEnded) {
+        if (context.lifecycle.hasEnded()) {
             // It gives out no more dots, but owes an interrupted batch its results.
-            context.reply(id, new Response.Loading(context.progress()));
+            context.reply(id, new Response.Loading(context.lifecycle.progress()));
             return Optional.empty();
         }
         if (needsOwnFrame(view, intent)) {
@@ -344,7 +344,7 @@ public final class Writer {
                 return Optional.empty();
             }
         }
-        if (context.leave.isPresent()) {
+        if (context.lifecycle.isLeaving()) {
             context.reply(id, new Response.Refused(LEAVING));
             return Optional.empty();
         }
@@ -437,7 +437,7 @@ public final class Writer {
     void requestRights(Location counter, long lacking) {
         var key = new Key<>(counter.bucket(), counter.key(), BoundedCounter.TYPE);
         var now = context.state.get(key).spendable(context.self);
-        context.rightsDemand.add(counter, now + lacking, context.steadyTime);
+        context.rightsDemand.add(counter, now + lacking, context.time.steady());
     }
 
     /// Adds the drafted changes to the open transaction and answers the request, or refuses it.
@@ -491,7 +491,7 @@ public final class Writer {
             return evictor.refusal();
         }
         if (!context.identityCheck.isPassed()) {
-            return new Response.Loading(context.progress());
+            return new Response.Loading(context.lifecycle.progress());
         }
         if (builder.hasParts()) {
             return parts.install(builder, once);
@@ -640,7 +640,7 @@ public final class Writer {
         shared.end();
         var tagged =
                 context.broadcast.tag(
-                        context.self, dots, context.delivered(), context.nextTime(), transaction);
+                        context.self, dots, context.delivered(), context.time.next(), transaction);
         var own = encode(tagged);
         // Membership changes may use the reserve: without a forgotten member the log can be pruned.
         var refusal = limit.refuse(own.whole(), !(transaction instanceof Transaction.Reissued));
