@@ -18,7 +18,17 @@ import java.util.TreeSet;
 
 /// Compares this replica's data with what the members know of it, so that two copies of a disk
 /// never continue as the same replica. [IdentityCheck] knows how far that is.
-record IdentityHandler(ReplicaContext context, Writer writer, Accusations accusations) {
+final class IdentityHandler {
+
+    private final ReplicaContext context;
+    private final Writer writer;
+    private final Accusations accusations;
+
+    IdentityHandler(ReplicaContext context, Writer writer, Accusations accusations) {
+        this.context = context;
+        this.writer = writer;
+        this.accusations = accusations;
+    }
 
     /// Begins the comparison of a replica that starts with data.
     ///

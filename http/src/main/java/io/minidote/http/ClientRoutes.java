@@ -11,11 +11,19 @@ import java.util.List;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Requests about the clients of the Redis door, and their slow commands.
-record ClientRoutes(HttpBackend backend, Gate gate) {
+final class ClientRoutes {
 
     private static final String SLOW = "/v1/slow-commands";
     private static final String COUNT = "count";
     private static final int USUAL = 500;
+
+    private final HttpBackend backend;
+    private final Gate gate;
+
+    ClientRoutes(HttpBackend backend, Gate gate) {
+        this.backend = backend;
+        this.gate = gate;
+    }
 
     List<Route> routes() {
         return List.of(

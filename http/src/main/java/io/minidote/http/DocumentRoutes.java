@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Requests whose bodies and replies are a JSON document itself, or a patch for it.
-record DocumentRoutes(ReplicaRequests replica) {
+final class DocumentRoutes {
 
     private static final String DOCUMENT = "/v1/documents/{bucket}/{key}";
     private static final String SCHEMA = "Document";
@@ -36,6 +36,12 @@ record DocumentRoutes(ReplicaRequests replica) {
     private static final String MERGE_PATCH = "application/merge-patch+json";
     private static final String JSON_PATCH = "application/json-patch+json";
     private static final String EXISTS = "the document exists";
+
+    private final ReplicaRequests replica;
+
+    DocumentRoutes(ReplicaRequests replica) {
+        this.replica = replica;
+    }
 
     List<Route> routes() {
         return List.of(

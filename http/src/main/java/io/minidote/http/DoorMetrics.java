@@ -13,9 +13,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// Metrics of the Redis door and of the HTTP door.
-record DoorMetrics(HttpBackend backend, HttpStatistics http) implements MultiCollector {
+final class DoorMetrics implements MultiCollector {
 
     private static final String COMMAND = "command";
+
+    private final HttpBackend backend;
+    private final HttpStatistics http;
+
+    DoorMetrics(HttpBackend backend, HttpStatistics http) {
+        this.backend = backend;
+        this.http = http;
+    }
 
     @Override
     public MetricSnapshots collect() {

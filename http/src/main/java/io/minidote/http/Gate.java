@@ -23,9 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Checks the user of a request and its rights. Users and their rights are those of the Redis door:
 /// each request counts as the Redis command that does the same.
-///
-/// @param users empty if a program has opened the door without users
-record Gate(ReplicaAccess replica, Optional<Users> users) {
+final class Gate {
 
     static final String READ = "minidote.read";
     static final String UPDATE = "minidote.update";
@@ -41,6 +39,15 @@ record Gate(ReplicaAccess replica, Optional<Users> users) {
             List.of("/v1/status", "/v1/pulse", "/metrics", "/v1/commands");
 
     private static final String BASIC = "Basic ";
+
+    private final ReplicaAccess replica;
+    private final Optional<Users> users;
+
+    /// @param users empty if a program has opened the door without users
+    Gate(ReplicaAccess replica, Optional<Users> users) {
+        this.replica = replica;
+        this.users = users;
+    }
 
     /// Null without shards.
     @Nullable ShardMap shards() {

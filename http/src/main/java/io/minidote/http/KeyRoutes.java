@@ -22,7 +22,7 @@ import java.util.function.Predicate;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Lists buckets and keys, and shows all objects of a key.
-record KeyRoutes(ReplicaRequests replica) {
+final class KeyRoutes {
 
     private static final String BUCKET = "bucket";
     private static final String KEY = "key";
@@ -33,6 +33,12 @@ record KeyRoutes(ReplicaRequests replica) {
 
     private static final int MOST = 1_000;
     private static final int USUAL = 100;
+
+    private final ReplicaRequests replica;
+
+    KeyRoutes(ReplicaRequests replica) {
+        this.replica = replica;
+    }
 
     List<Route> routes() {
         return List.of(

@@ -23,7 +23,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 
 /// Requests that delete a key or change its time to live, as DEL, EXPIRE and PERSIST do.
-record LifetimeRoutes(HttpBackend backend, ReplicaRequests replica) {
+final class LifetimeRoutes {
 
     private static final String KEY = "/v1/keys/{bucket}/{key}";
     private static final String SECONDS = "seconds";
@@ -32,6 +32,14 @@ record LifetimeRoutes(HttpBackend backend, ReplicaRequests replica) {
     private static final long LONGEST_SECONDS = 100_000_000_000L;
 
     private static final Answer NO_KEY = Answer.error("the key does not exist");
+
+    private final HttpBackend backend;
+    private final ReplicaRequests replica;
+
+    LifetimeRoutes(HttpBackend backend, ReplicaRequests replica) {
+        this.backend = backend;
+        this.replica = replica;
+    }
 
     /// An update of a whole key. Returns a failure if it is refused.
     private interface KeyUpdate {

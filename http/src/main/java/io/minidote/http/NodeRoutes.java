@@ -13,9 +13,20 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// Requests for the state of the node, and for its administration.
-///
-/// @param nodes the addresses of the consoles of other nodes
-record NodeRoutes(HttpBackend backend, Gate gate, Pulse pulse, List<String> nodes) {
+final class NodeRoutes {
+
+    private final HttpBackend backend;
+    private final Gate gate;
+    private final Pulse pulse;
+    private final List<String> nodes;
+
+    /// @param nodes the addresses of the consoles of other nodes
+    NodeRoutes(HttpBackend backend, Gate gate, Pulse pulse, List<String> nodes) {
+        this.backend = backend;
+        this.gate = gate;
+        this.pulse = pulse;
+        this.nodes = nodes;
+    }
 
     List<Route> routes() {
         return List.of(

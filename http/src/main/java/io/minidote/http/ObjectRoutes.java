@@ -10,10 +10,16 @@ import java.util.List;
 import tools.jackson.databind.JsonNode;
 
 /// Requests that read and update objects of all types, one or several at once.
-record ObjectRoutes(ReplicaRequests replica) {
+final class ObjectRoutes {
 
     private static final String OBJECT = "/v1/objects/{bucket}/{type}/{key}";
     static final String ELEMENTS = "elements";
+
+    private final ReplicaRequests replica;
+
+    ObjectRoutes(ReplicaRequests replica) {
+        this.replica = replica;
+    }
 
     List<Route> routes() {
         return List.of(

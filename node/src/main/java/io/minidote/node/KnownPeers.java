@@ -20,12 +20,17 @@ import java.util.stream.Stream;
 /// So a node that once joined by an address finds its cluster again even if that address is gone.
 /// The file `address` has the node's own address in the same form. Both files are optional: a
 /// missing or malformed one counts as empty.
-///
-/// @param folder nothing where nothing outlives the process
-record KnownPeers(Optional<Path> folder) {
+final class KnownPeers {
 
     private static final String PEERS = "peers";
     private static final String OWN = "address";
+
+    private final Optional<Path> folder;
+
+    /// @param folder nothing where nothing outlives the process
+    KnownPeers(Optional<Path> folder) {
+        this.folder = folder;
+    }
 
     List<PeerAddress> read() {
         return Stream.concat(read(PEERS).stream(), read(OWN).stream()).toList();

@@ -23,7 +23,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /// Carries out `strong add`, `remove`, `list` and `restart`. Its methods block.
-record StrongAdministration(Node node) {
+final class StrongAdministration {
     private static final String USAGE =
             "add PATTERN [--database N] [--literal] [--timeout DURATION],"
                     + " remove PATTERN [--database N] [--force], list [--json] or restart [--force]";
@@ -33,6 +33,12 @@ record StrongAdministration(Node node) {
     private static final String TIMEOUT = "--timeout";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private final Node node;
+
+    StrongAdministration(Node node) {
+        this.node = node;
+    }
 
     Answer run(List<String> words) {
         try {

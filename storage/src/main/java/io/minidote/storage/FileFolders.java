@@ -12,12 +12,18 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /// Folders of the real file system. Those that are made are their owner's only.
-record FileFolders(Path root) implements Folders {
+final class FileFolders implements Folders {
 
     private static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
     private static final int LONGEST_SECONDS = 5;
+
+    private final Path root;
+
+    FileFolders(Path root) {
+        this.root = root;
+    }
 
     @Override
     public Disk in(String path) {

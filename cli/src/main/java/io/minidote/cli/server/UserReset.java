@@ -12,12 +12,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// `--reset-users`: deletes all users once the node serves, for operators without a working login.
-record UserReset(ReplicaAccess replica, Users users) {
+final class UserReset {
 
     private static final Logger LOG = LoggerFactory.getLogger(UserReset.class);
 
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     private static final long EVERY_MILLIS = 100;
+
+    private final ReplicaAccess replica;
+    private final Users users;
+
+    UserReset(ReplicaAccess replica, Users users) {
+        this.replica = replica;
+        this.users = users;
+    }
 
     void begin() {
         Thread.ofPlatform().daemon().name("reset-users").start(this::run);

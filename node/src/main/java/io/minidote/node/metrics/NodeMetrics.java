@@ -23,17 +23,27 @@ import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 
 /// Metrics of the node, and of other members as this node knows them.
-///
-/// @param started the node, once it has read its data
-/// @param doorBytes the memory of the doors, by its kind
-/// @param version of the program
-public record NodeMetrics(
-        ReplicaAccess access, Optional<Node> started, Map<String, Long> doorBytes, String version) {
+public final class NodeMetrics {
 
     private static final String MEMBER = "member";
 
     /// Operators often give the label `site` to the scraped node itself.
     private static final String PEER_SITE = "peer_site";
+
+    private final ReplicaAccess access;
+    private final Optional<Node> started;
+    private final Map<String, Long> doorBytes;
+    private final String version;
+
+    /// @param started the node, once it has read its data
+    /// @param doorBytes the memory of the doors, by its kind
+    /// @param version of the program
+    public NodeMetrics(ReplicaAccess access, Optional<Node> started, Map<String, Long> doorBytes, String version) {
+        this.access = access;
+        this.started = started;
+        this.doorBytes = doorBytes;
+        this.version = version;
+    }
 
     public void report(MetricSink metrics) {
         var unready =

@@ -8,10 +8,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// Metrics of resources that run out unless an operator acts: disk space and certificates.
-///
-/// @param started the node, once it has read its data
-/// @param doorCertificateEnds the earliest end in each file of the doors, by its setting
-public record ResourceMetrics(Optional<Node> started, Map<String, Instant> doorCertificateEnds) {
+public final class ResourceMetrics {
+
+    private final Optional<Node> started;
+    private final Map<String, Instant> doorCertificateEnds;
+
+    /// @param started the node, once it has read its data
+    /// @param doorCertificateEnds the earliest end in each file of the doors, by its setting
+    public ResourceMetrics(Optional<Node> started, Map<String, Instant> doorCertificateEnds) {
+        this.started = started;
+        this.doorCertificateEnds = doorCertificateEnds;
+    }
 
     public void report(MetricSink metrics) {
         started.ifPresent(node -> disk(DiskSpace.of(node), metrics));
