@@ -58,7 +58,10 @@ public enum Capability {
     /// Forwarding within sites, reports of changes, and reports through third members.
     ROUTES(6),
     /// A reset takes no memory for each incremented element that it names.
-    HIDDEN_TRACES(6);
+    HIDDEN_TRACES(6),
+
+    /// A member tells a peer which floor it has counted for it.
+    RETURNED_FLOORS(7);
 
     private final int level;
 

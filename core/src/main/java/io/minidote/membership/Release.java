@@ -9,6 +9,10 @@ public enum Release {
     /// It assumes that all members accept them, and announces nothing. For tests that expect exact
     /// clocks: an announcement is a transaction like any other.
     ASSUMED,
+
+    /// It behaves like a member of the release with format level 6. For the simulator.
+    LEVEL_SIX,
+
     /// It behaves like a member of the release with format level 5. For the simulator.
     LEVEL_FIVE,
 
@@ -31,6 +35,7 @@ public enum Release {
     public int level() {
         return switch (this) {
             case ANNOUNCED, ASSUMED -> Upgrade.LEVEL;
+            case LEVEL_SIX -> 6;
             case LEVEL_FIVE -> 5;
             case LEVEL_FOUR -> 4;
             case LEVEL_THREE -> 3;

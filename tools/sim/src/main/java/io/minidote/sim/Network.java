@@ -29,6 +29,7 @@ final class Network {
     private static final long SLOW_MICROS = 400_000;
     private static final int FIRST_MESSAGE_OF_LEVEL_FIVE = 70;
     private static final int FIRST_MESSAGE_OF_LEVEL_SIX = 90;
+    private static final int FIRST_MESSAGE_OF_LEVEL_SEVEN = 100;
 
     /// One direction of a link.
     private static final class Direction {
@@ -254,14 +255,16 @@ final class Network {
     /// Whether the release of a node can't decode a message. Its number is the last byte of a
     /// message without fields.
     private static boolean isUnknownTo(SimulatedNode node, Envelope envelope, Bytes message) {
-        if (node.release().level() > Release.LEVEL_FIVE.level()) {
+        if (node.release().level() > Release.LEVEL_SIX.level()) {
             return false;
         }
         var empty = new Envelope(envelope.from(), envelope.cluster(), new PeerMessage.Accused());
         return Byte.toUnsignedInt(message.toArray()[PeerCodec.write(empty).length() - 1])
-                >= (node.release() == Release.LEVEL_FIVE
-                        ? FIRST_MESSAGE_OF_LEVEL_SIX
-                        : FIRST_MESSAGE_OF_LEVEL_FIVE);
+                >= switch (node.release()) {
+                    case LEVEL_SIX -> FIRST_MESSAGE_OF_LEVEL_SEVEN;
+                    case LEVEL_FIVE -> FIRST_MESSAGE_OF_LEVEL_SIX;
+                    default -> FIRST_MESSAGE_OF_LEVEL_FIVE;
+                };
     }
 
     /// Notes that a message is lost, or will be late for this time.
