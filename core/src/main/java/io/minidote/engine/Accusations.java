@@ -134,7 +134,8 @@ final class Accusations {
     private void show(ReplicaId peer, String text, List<ReplicaId> against) {
         if (!against.isEmpty() && context.membership().remains(peer)) {
             disputes.put(
-                    peer, new Shown(new Faults.Dispute(peer, text, against), context.time.steady()));
+                    peer,
+                    new Shown(new Faults.Dispute(peer, text, against), context.time.steady()));
         }
     }
 

@@ -88,7 +88,9 @@ final class ChainReports {
 
     /// The copy of a disk starts over by itself, so the [IdentityCheck] comes first.
     private boolean isCompared(ReplicaId peer) {
-        return context.membership().remains(peer) && !context.lifecycle.hasEnded() && !context.compares(peer);
+        return context.membership().remains(peer)
+                && !context.lifecycle.hasEnded()
+                && !context.compares(peer);
     }
 
     List<Faults.Fork> forks() {

@@ -108,7 +108,9 @@ final class ClientRequests {
     }
 
     private boolean takesUpdates() {
-        return context.lifecycle.serves() && !context.lifecycle.isCatchingUp() && !context.copies.isStarting();
+        return context.lifecycle.serves()
+                && !context.lifecycle.isCatchingUp()
+                && !context.copies.isStarting();
     }
 
     /// The members are comparing what they have of this replica or have yet to connect, or it
@@ -343,7 +345,8 @@ final class ClientRequests {
     }
 
     void tick() {
-        while (!undecided.isEmpty() && !undecided.element().deadline().isAfter(context.time.now())) {
+        while (!undecided.isEmpty()
+                && !undecided.element().deadline().isAfter(context.time.now())) {
             if (context.lifecycle.serves() && !failover.isStarting()) {
                 run(undecided.remove()); // after a freeze, requests are delayed but not refused
             } else {
@@ -352,7 +355,9 @@ final class ClientRequests {
         }
         reportExpired();
         context.blockedUpdates.late(context.time.steady()).forEach(writer::timeOut);
-        waitingForDelivered.late(context.time.now()).forEach(late -> late(late, context.delivered()));
+        waitingForDelivered
+                .late(context.time.now())
+                .forEach(late -> late(late, context.delivered()));
         waitingForPublished
                 .late(context.time.now())
                 .forEach(late -> late(late, context.published().clock()));

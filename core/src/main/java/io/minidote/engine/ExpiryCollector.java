@@ -2,7 +2,6 @@ package io.minidote.engine;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Durations;
-import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -174,7 +173,9 @@ final class ExpiryCollector implements ExpiredKeys {
             return;
         }
         look();
-        if (context.lifecycle.isComplete() && !context.lifecycle.hasEnded() && !context.lifecycle.isLeaving()) {
+        if (context.lifecycle.isComplete()
+                && !context.lifecycle.hasEnded()
+                && !context.lifecycle.isLeaving()) {
             // Removals keep up with the updates since the last tick, which may all create keys that
             // expire.
             var rounds = Math.min(MOST_ROUNDS, 1 + recent / context.settings.expiring().keys());
@@ -410,7 +411,9 @@ final class ExpiryCollector implements ExpiredKeys {
             var head = context.broadcast.head(group);
             undeliverable = head.after().with(group, head.counter());
         }
-        if (known.covers(context.delivered()) && context.lifecycle.serves() && !context.lifecycle.isLeaving()) {
+        if (known.covers(context.delivered())
+                && context.lifecycle.serves()
+                && !context.lifecycle.isLeaving()) {
             var _ = writer.issue(new Transaction.Changes(List.of()));
         }
     }
@@ -454,8 +457,9 @@ final class ExpiryCollector implements ExpiredKeys {
     private void look() {
         var delay = context.settings.expiring().delay();
         if (coming.isEmpty()
-                || !context.time.steady().isBefore(
-                        coming.getLast().at().plus(Durations.fraction(delay, NOTES)))) {
+                || !context.time
+                        .steady()
+                        .isBefore(coming.getLast().at().plus(Durations.fraction(delay, NOTES)))) {
             index().leftovers().begin(context.delivered());
             var stability = context.stability;
             coming.add(
@@ -464,8 +468,9 @@ final class ExpiryCollector implements ExpiredKeys {
         }
         var turn = context.heardMembers().headSet(context.self).size() + 1;
         while (!coming.isEmpty()
-                && !context.time.steady().isBefore(
-                        coming.element().at().plus(Durations.times(delay, turn)))) {
+                && !context.time
+                        .steady()
+                        .isBefore(coming.element().at().plus(Durations.times(delay, turn)))) {
             reached = coming.remove();
             more = reached.island().isPresent();
             var group = reached.island().map(Stability.Island::group);

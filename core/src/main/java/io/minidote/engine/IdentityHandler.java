@@ -1,14 +1,12 @@
 package io.minidote.engine;
 
 import io.minidote.broadcast.PeerMessage;
-import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.membership.RunHistory;
-import io.minidote.replica.Action;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;

@@ -69,7 +69,8 @@ final class JoinHandler {
                 var _ = writer.issue(new Transaction.Founded(context.settings.freshCluster()));
             }
             case JoinDecision.Step.Ask(var member) -> {
-                context.lifecycle.progress(context.joinDecision.refusal().orElse("joining the cluster"));
+                context.lifecycle.progress(
+                        context.joinDecision.refusal().orElse("joining the cluster"));
                 askToJoin(member);
             }
             case JoinDecision.Step.JoinAlone() -> {
@@ -101,7 +102,8 @@ final class JoinHandler {
                         envelope, hello, context.membership().cluster(), context.time.steady());
         if (envelope.cluster() != 0 && envelope.cluster() == context.cluster()) {
             context.antiEntropy().heard(from);
-            context.identityCheck.heard(from, hello.clock().get(context.self), context.time.steady());
+            context.identityCheck.heard(
+                    from, hello.clock().get(context.self), context.time.steady());
             context.meet(from, context.membership().completed(hello.clock()));
             if (!context.compares(from)) {
                 context.identityCheck.passed(from, context.time.steady());

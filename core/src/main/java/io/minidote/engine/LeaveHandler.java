@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.Leave;
 import io.minidote.engine.context.ReplicaContext;
@@ -8,7 +7,6 @@ import io.minidote.engine.write.Writer;
 import io.minidote.membership.LeaveTicket;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.Upgrade;
-import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;

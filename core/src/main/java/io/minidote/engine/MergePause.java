@@ -71,7 +71,9 @@ final class MergePause {
                         theirs.heads(),
                         theirs.time(),
                         theirs.chains());
-        patience = context.time.retries(PATIENCE + (int) (context.state.weight() / WEIGHT_IN_INTERVAL));
+        patience =
+                context.time.retries(
+                        PATIENCE + (int) (context.state.weight() / WEIGHT_IN_INTERVAL));
         until = context.time.steady().plus(patience);
     }
 

@@ -216,7 +216,9 @@ final class RemoteApplier {
     /// @return whether the frame was new, and is delivered or waits for others
     private boolean receive(ReplicaId from, Arrival<Transaction> arrival) {
         var frame = arrival.frame();
-        if (context.lifecycle.refusesPeers() || context.lifecycle.isPaused() || !mayTake(from, frame)) {
+        if (context.lifecycle.refusesPeers()
+                || context.lifecycle.isPaused()
+                || !mayTake(from, frame)) {
             return false;
         }
         var bytes = frame.bytes().length();

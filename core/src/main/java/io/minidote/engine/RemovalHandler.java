@@ -65,7 +65,9 @@ final class RemovalHandler {
     }
 
     void forget(Input.Forget request) {
-        if (!context.lifecycle.isComplete() || context.lifecycle.hasEnded() || context.lifecycle.isLeaving()) {
+        if (!context.lifecycle.isComplete()
+                || context.lifecycle.hasEnded()
+                || context.lifecycle.isLeaving()) {
             context.reply(request.id(), new Response.Loading(context.lifecycle.progress()));
             return;
         }
@@ -218,7 +220,9 @@ final class RemovalHandler {
         var isElsewhere =
                 phase == Phase.COMPLETE && !context.membership().ended().contains(forgotten);
         context.joinDecision.helloOfForgotten(forgotten, isElsewhere, context.time.steady());
-        if (isElsewhere && !context.lifecycle.hasEnded() && isOutnumberedBy(context.joinDecision.elsewhere())) {
+        if (isElsewhere
+                && !context.lifecycle.hasEnded()
+                && isOutnumberedBy(context.joinDecision.elsewhere())) {
             context.lifecycle.startOver(
                     "%s is complete, and its side has at least as many members as this one may still have"
                             .formatted(forgotten));

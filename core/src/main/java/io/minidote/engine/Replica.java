@@ -676,7 +676,8 @@ public final class Replica {
                 "%s is stable, but only %s is delivered",
                 stable,
                 context.delivered());
-        context.changed |= context.state.stabilize(stable, context.delivered(), context.time.steady());
+        context.changed |=
+                context.state.stabilize(stable, context.delivered(), context.time.steady());
         context.changed |= context.state.forgetAnswers(context.time.hybrid().last());
         if (context.changed || expiryCollector.wantsView()) {
             context.changed = false;

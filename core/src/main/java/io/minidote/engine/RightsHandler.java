@@ -2,7 +2,6 @@ package io.minidote.engine;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
-import io.minidote.broadcast.PeerMessage.Phase;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Key;
@@ -229,10 +228,12 @@ final class RightsHandler {
         }
         var result = inheritance.step(List.copyOf(context.heardMembers()));
         nextLook =
-                context.time.steady().plus(
-                        result == RightsSweep.Result.MORE
-                                ? PAUSE
-                                : context.settings.limits().retryAfter());
+                context.time
+                        .steady()
+                        .plus(
+                                result == RightsSweep.Result.MORE
+                                        ? PAUSE
+                                        : context.settings.limits().retryAfter());
         if (result == RightsSweep.Result.DONE) {
             sharedOut.addAll(ended);
         }

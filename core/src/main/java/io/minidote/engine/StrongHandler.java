@@ -88,7 +88,8 @@ final class StrongHandler implements Writer.StrongPath {
     /// The participant in the group that the working state names.
     private @Nullable Participant current() {
         var group = context.state.strong().group().orElse(null);
-        if (participant != null && (context.lifecycle.hasEnded() || !participant.group().equals(group))) {
+        if (participant != null
+                && (context.lifecycle.hasEnded() || !participant.group().equals(group))) {
             participant.end(
                     context.lifecycle.hasEnded()
                             ? "this replica has ended"
@@ -339,7 +340,8 @@ final class StrongHandler implements Writer.StrongPath {
         if (result instanceof Response.NoQuorum && !context.lifecycle.hasEnded()) {
             open.remove(id);
             returned.add(
-                    new Input.Update(id, VectorClock.EMPTY, context.time.now(), withoutGroup(intent)));
+                    new Input.Update(
+                            id, VectorClock.EMPTY, context.time.now(), withoutGroup(intent)));
         } else {
             answer(id, result);
         }
@@ -351,7 +353,8 @@ final class StrongHandler implements Writer.StrongPath {
             case Response response -> reply(id, response);
             case Intent.Outcome.Expects expects when open.remove(id, true) ->
                     returned.add(
-                            new Input.Update(id, VectorClock.EMPTY, context.time.now(), expects.again()));
+                            new Input.Update(
+                                    id, VectorClock.EMPTY, context.time.now(), expects.again()));
             case Intent.Outcome.Expects expects ->
                     reply(id, new Response.Updated(context.replyClock(), expects.otherwise()));
             default -> {

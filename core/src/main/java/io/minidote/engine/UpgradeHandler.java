@@ -139,7 +139,8 @@ final class UpgradeHandler {
     /// Announces the site of this replica, if the members know another one.
     void announceSite() {
         var site = context.copies.rule().site();
-        if (!site.equals(context.state.upgrade().sites().of(context.self)) && context.lifecycle.isActive()) {
+        if (!site.equals(context.state.upgrade().sites().of(context.self))
+                && context.lifecycle.isActive()) {
             var before = context.state.get(Upgrade.key(context.self));
             var _ = writer.issue(MemberSites.announcement(context.self, before, site));
         }

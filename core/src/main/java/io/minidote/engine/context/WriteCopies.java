@@ -153,7 +153,8 @@ public final class WriteCopies {
             if (copied.covers(first.clock()) || isCopied(first.clock())) {
                 copied = first.clock();
                 context.outbox.emit(first.reply());
-            } else if (context.lifecycle.hasEnded() || !context.time.steady().isBefore(first.until())) {
+            } else if (context.lifecycle.hasEnded()
+                    || !context.time.steady().isBefore(first.until())) {
                 giveUp(first);
             } else {
                 return;

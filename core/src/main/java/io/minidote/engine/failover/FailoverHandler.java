@@ -306,7 +306,10 @@ public final class FailoverHandler {
         ready = readyNow;
         wasReady = isReady();
         nextLook = presence.now().plus(context.settings.limits().reportEvery());
-        if (wanted.handsBack() && context.lifecycle.isReadable() && !context.lifecycle.isCatchingUp() && !isStopping) {
+        if (wanted.handsBack()
+                && context.lifecycle.isReadable()
+                && !context.lifecycle.isCatchingUp()
+                && !isStopping) {
             absences.step(ready);
         }
         awaitsAllMembers =
@@ -322,7 +325,10 @@ public final class FailoverHandler {
         }
         var hasBarrier = awaitsAllMembers || !overdue.isEmpty();
         var admit =
-                new Action.Admit(hasBarrier, context.lifecycle.isCatchingUp(), longCatchUp.current() != null);
+                new Action.Admit(
+                        hasBarrier,
+                        context.lifecycle.isCatchingUp(),
+                        longCatchUp.current() != null);
         if (!admit.equals(admitted)) {
             admitted = admit;
             context.outbox.emit(admit);

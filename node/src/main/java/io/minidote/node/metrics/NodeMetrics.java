@@ -38,7 +38,11 @@ public final class NodeMetrics {
     /// @param started the node, once it has read its data
     /// @param doorBytes the memory of the doors, by its kind
     /// @param version of the program
-    public NodeMetrics(ReplicaAccess access, Optional<Node> started, Map<String, Long> doorBytes, String version) {
+    public NodeMetrics(
+            ReplicaAccess access,
+            Optional<Node> started,
+            Map<String, Long> doorBytes,
+            String version) {
         this.access = access;
         this.started = started;
         this.doorBytes = doorBytes;
