@@ -40,7 +40,7 @@ final class OwnedData {
             why =
                     Optional.of(
                             "it ran with a log.sync that may lose the end of the log, and did not"
-                                    + " stop cleanly");
+                                    + " stop cleanly; the machine or the disk may have failed");
         } else if (configuration.get(Setting.NEW_REPLICA)) {
             why = Optional.of("--new-replica says so");
         }

@@ -2,11 +2,11 @@ package io.minidote.runtime;
 
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFile;
+import io.minidote.storage.ForwardingDisk;
 import io.minidote.storage.ForwardingFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
@@ -43,11 +43,10 @@ public final class DiskWatch {
         }
     }
 
-    private final class WatchedDisk implements Disk {
-        private final Disk disk;
+    private final class WatchedDisk extends ForwardingDisk {
 
         WatchedDisk(Disk disk) {
-            this.disk = disk;
+            super(disk);
         }
 
         @Override
@@ -73,40 +72,10 @@ public final class DiskWatch {
         }
 
         @Override
-        public void delete(String name) throws IOException {
-            disk.delete(name);
-        }
-
-        @Override
-        public List<String> list() throws IOException {
-            return disk.list();
-        }
-
-        @Override
         public void sync() throws IOException {
             try (var _ = begin()) {
                 disk.sync();
             }
-        }
-
-        @Override
-        public long free() throws IOException {
-            return disk.free();
-        }
-
-        @Override
-        public boolean overwritesInPlace() {
-            return disk.overwritesInPlace();
-        }
-
-        @Override
-        public boolean isInHeap() {
-            return disk.isInHeap();
-        }
-
-        @Override
-        public String path(String name) {
-            return disk.path(name);
         }
     }
 

@@ -436,7 +436,7 @@ class NodeTest {
     }
 
     @Test
-    void aWeakerLogThatWasNotClosedGoesOnAsANewReplica() throws IOException {
+    void aWeakerLogThatWasNotClosedGoesOnAsANewReplicaAfterABoot() throws IOException {
         try (var nodes = new Nodes(folder, "a").with(Setting.LOG_SYNC, SyncMode.OS).openAll()) {
             added(nodes.get("a"), "milk");
             var before = replica(nodes.get("a"));
@@ -453,6 +453,8 @@ class NodeTest {
                             _ -> {});
             assertThat(nodes.get("a").ended()).failsWithin(Nodes.LONG);
             nodes.close("a");
+            var mark = nodes.data("a").resolve("unsynced");
+            Files.writeString(mark, Files.readString(mark).replace("boot: ", "boot: 1"));
             nodes.with(Setting.LOG_SYNC, SyncMode.ALWAYS).openAll();
             assertThat(replica(nodes.get("a"))).isNotEqualTo(before).startsWith("a#");
             assertThat(elements(nodes.get("a"))).containsExactly("milk");

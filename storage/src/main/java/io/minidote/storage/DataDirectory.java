@@ -19,9 +19,6 @@ import java.util.regex.Pattern;
 /// directory was made. A copied, restored or moved directory has others. It must not continue as
 /// the same replica, or one dot would name two events. Then the caller requests a new identity by
 /// [#renew].
-///
-/// While a node runs with a weak `log.sync`, the folder holds a file `unsynced`. A start that finds
-/// it knows that the last run did not stop cleanly, also if `log.sync` has changed since.
 public final class DataDirectory implements NodeStorage {
 
     /// The state of the directory when it was opened.
@@ -38,17 +35,15 @@ public final class DataDirectory implements NodeStorage {
     /// it.
     private static final Pattern HOLD = Pattern.compile("(?i)[.]?hold[-_. ]?level([.]txt)?\\s*");
 
-    private static final String UNSYNCED = "unsynced";
-
     private final Path folder;
-    private final Disk files;
+    private final UnsyncedMark unsynced;
     private final DirectoryLock lock;
     private final State state;
     private final Succession succession;
 
     private DataDirectory(Path folder, DirectoryLock lock, State state, Succession succession) {
         this.folder = folder;
-        files = FileDisk.in(folder);
+        unsynced = new UnsyncedMark(FileDisk.in(folder), succession.log());
         this.lock = lock;
         this.state = state;
         this.succession = succession;
@@ -161,6 +156,7 @@ public final class DataDirectory implements NodeStorage {
     @Override
     public void renew(long incarnation) throws IOException {
         succession.renew(incarnation, machine(), inode(folder));
+        afterNewIdentity();
     }
 
     /// Archives the data, and begins a new replica with the same name and without data: see
@@ -168,6 +164,7 @@ public final class DataDirectory implements NodeStorage {
     @Override
     public void setAside(long incarnation) throws IOException {
         succession.setAside(incarnation, machine(), inode(folder));
+        afterNewIdentity();
     }
 
     @Override
@@ -212,7 +209,7 @@ public final class DataDirectory implements NodeStorage {
 
     @Override
     public Disk log() {
-        return succession.log();
+        return unsynced.watchedLog();
     }
 
     @Override
@@ -222,24 +219,36 @@ public final class DataDirectory implements NodeStorage {
 
     @Override
     public void mayLose(boolean lose) throws IOException {
-        if (lose && !mayHaveLost()) {
-            files.create(UNSYNCED, 0).close();
-            files.sync();
-        } else if (!lose) {
-            stoppedCleanly();
+        if (lose) {
+            unsynced.write(cache());
+        } else {
+            unsynced.delete();
         }
     }
 
     @Override
     public boolean mayHaveLost() throws IOException {
-        return files.list().contains(UNSYNCED);
+        return unsynced.mayHaveLost(cache());
     }
 
     @Override
     public void stoppedCleanly() throws IOException {
-        if (mayHaveLost()) {
-            files.delete(UNSYNCED);
-            files.sync();
+        unsynced.delete();
+    }
+
+    /// The system's cache of this directory. The file `identity` belongs to the name, because a
+    /// backup that is restored in place changes only its inode or its time.
+    private Optional<String> cache() throws IOException {
+        var identity = folder.resolve(Succession.IDENTITY);
+        var line =
+                "identity: %s %s\n"
+                        .formatted(inode(identity), Files.getAttribute(identity, "unix:ctime"));
+        return SystemCache.of(folder).map(lines -> lines + line);
+    }
+
+    private void afterNewIdentity() throws IOException {
+        if (unsynced.exists()) {
+            unsynced.write(cache());
         }
     }
 

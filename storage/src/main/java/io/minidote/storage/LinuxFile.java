@@ -10,6 +10,7 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /// A file descriptor of Linux. The JDK cannot tell whether another process has a file open, cannot
-/// remove a file from the page cache, and has no lock that belongs to a descriptor.
+/// remove a file from the page cache, has no lock that belongs to a descriptor, and no mount ids.
 final class LinuxFile {
     /// The constants below have other values on other architectures.
     private static final boolean IS_SUPPORTED =
@@ -36,6 +37,10 @@ final class LinuxFile {
     private static final int SIGURG = 23;
     private static final int POSIX_FADV_DONTNEED = 4;
     private static final int FLOCK_BYTES = 32;
+    private static final int AT_FDCWD = -100;
+    private static final int STATX_MNT_ID_UNIQUE = 0x4000;
+    private static final int STATX_BYTES = 256;
+    private static final int STATX_MNT_ID_OFFSET = 144;
 
     /// Loaded at the first call.
     private static final class Libc {
@@ -119,6 +124,27 @@ final class LinuxFile {
                                                     POSIX_FADV_DONTNEED));
                     file.close();
                 });
+    }
+
+    /// An id that no other mount of this boot has. Linux offers it from version 6.8 on.
+    static Optional<Long> uniqueMountId(Path path) {
+        if (!IS_SUPPORTED) {
+            return Optional.empty();
+        }
+        try (var arena = Arena.ofConfined()) {
+            var name = arena.allocateFrom(path.toAbsolutePath().toString());
+            var result = arena.allocate(STATX_BYTES, Long.BYTES);
+            var status = call(() -> statx(name, result));
+            return status == 0 && (result.get(JAVA_INT, 0) & STATX_MNT_ID_UNIQUE) != 0
+                    ? Optional.of(result.get(JAVA_LONG, STATX_MNT_ID_OFFSET))
+                    : Optional.empty();
+        }
+    }
+
+    /// It is linked apart from the other functions, because older libraries lack it.
+    private static int statx(MemorySegment name, MemorySegment result) throws Throwable {
+        var statx = Libc.function("statx", false, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT, ADDRESS);
+        return (int) statx.invokeExact(AT_FDCWD, name, 0, STATX_MNT_ID_UNIQUE, result);
     }
 
     private static Optional<LinuxFile> open(Path path, int mode) {

@@ -57,7 +57,8 @@ public interface NodeStorage extends Closeable {
     Optional<Path> folder();
 
     /// Notes before the first append whether a power loss may lose acknowledged updates. If so, the
-    /// replica may continue under its id only after [#stoppedCleanly].
+    /// replica may continue under its id only after [#stoppedCleanly], or if only its process
+    /// ended.
     void mayLose(boolean lose) throws IOException;
 
     /// Whether the last run may have lost acknowledged updates.

@@ -1,0 +1,89 @@
+package io.minidote.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.storage.SyncMode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The replica that a start finds after a run with a weak `log.sync`.
+@EnabledOnOs(OS.LINUX)
+class OwnedDataTest {
+
+    @TempDir private Path folder;
+
+    private Configuration configuration(SyncMode sync) {
+        return Configuration.defaults()
+                .with(Setting.DATA_DIR, folder.resolve("data"))
+                .with(Setting.LOG_SYNC, sync);
+    }
+
+    /// A killed process releases the lock, and does nothing else.
+    private ReplicaId startAndKill(SyncMode sync) throws IOException {
+        try (var storage = OwnedData.open(configuration(sync))) {
+            return storage.replica();
+        }
+    }
+
+    private Path mark() {
+        return folder.resolve("data/unsynced");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"EVERYSEC", "OS"})
+    void aKilledNodeStaysTheSameReplica(SyncMode sync) throws IOException {
+        var first = startAndKill(sync);
+        assertThat(startAndKill(sync)).isEqualTo(first);
+        assertThat(startAndKill(SyncMode.ALWAYS)).isEqualTo(first);
+        assertThat(mark()).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"boot: ", "mount: "})
+    void anotherBootOrMountMakesOneNewReplica(String line) throws IOException {
+        var first = startAndKill(SyncMode.EVERYSEC);
+        Files.writeString(mark(), Files.readString(mark()).replace(line, line + "1"));
+        var second = startAndKill(SyncMode.EVERYSEC);
+        assertThat(second).isNotEqualTo(first);
+        assertThat(startAndKill(SyncMode.EVERYSEC)).isEqualTo(second);
+    }
+
+    @Test
+    void theEmptyFileOfEarlierReleasesMakesANewReplica() throws IOException {
+        var first = startAndKill(SyncMode.EVERYSEC);
+        Files.writeString(mark(), "");
+        assertThat(startAndKill(SyncMode.ALWAYS)).isNotEqualTo(first);
+    }
+
+    @Test
+    void aCopyOfARunningNodeThatIsRestoredInPlaceMakesANewReplica() throws IOException {
+        var first = startAndKill(SyncMode.EVERYSEC);
+        for (var file : new Path[] {mark(), folder.resolve("data/identity")}) {
+            var copy = Files.copy(file, folder.resolve("copy"), StandardCopyOption.COPY_ATTRIBUTES);
+            Files.move(copy, file, StandardCopyOption.REPLACE_EXISTING);
+        }
+        assertThat(startAndKill(SyncMode.EVERYSEC)).isNotEqualTo(first);
+    }
+
+    @Test
+    void aSuccessorSurvivesAKillToo() throws IOException {
+        try (var storage = OwnedData.open(configuration(SyncMode.EVERYSEC))) {
+            storage.setAside(7);
+        }
+        assertThat(startAndKill(SyncMode.EVERYSEC).incarnation()).isEqualTo(7);
+        try (var storage = OwnedData.open(configuration(SyncMode.EVERYSEC))) {
+            storage.renew(8);
+        }
+        assertThat(startAndKill(SyncMode.EVERYSEC).incarnation()).isEqualTo(8);
+    }
+}
