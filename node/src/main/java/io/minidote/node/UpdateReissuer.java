@@ -1,5 +1,9 @@
 package io.minidote.node;
 
+import java.util.stream.IntStream;
+import java.util.TreeMap;
+import io.minidote.membership.RunHistory;
+import io.minidote.membership.CommonPast;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.base.Decoded;
@@ -49,6 +53,9 @@ final class UpdateReissuer implements Runnable {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(5);
     private static final Duration WARN_EVERY = Duration.ofMinutes(1);
+
+    private static final String UNDECIDED =
+            "the disk was a copy, and the cluster may have this change from its original";
 
     private final NodeStorage storage;
     private final NodeRuntime replica;
@@ -168,8 +175,12 @@ final class UpdateReissuer implements Runnable {
                 storage.setAside().contains(origin)
                         ? Divergence.read(storage.notesOn(origin), origin, next(origin))
                         : Optional.<Divergence>empty();
-        var cut = divergence.map(Divergence::common).orElse(retired);
-        var reading = new Reading(by, origin, cut, divergence, notes, before);
+        var common =
+                divergence.isEmpty()
+                        ? new CommonPast.Bounds(retired, retired)
+                        : commonPast(log, divergence.get());
+        var cut = common.certain();
+        var reading = new Reading(by, common, divergence.map(it -> it.after(cut)), notes, before);
         // From the beginning: a transaction builds on the one before it.
         var from = OperationLog.salvage(log, origin, 1, reading::next);
         if (from <= cut + 1) {
@@ -177,6 +188,28 @@ final class UpdateReissuer implements Runnable {
         }
         notes.pruned(origin, cut + 1, from - 1);
         return reading.last.withPruned(from - 1 - cut);
+    }
+
+    /// Proves from the data which events of a copy the cluster has.
+    private CommonPast.Bounds commonPast(Disk log, Divergence divergence) throws IOException {
+        var of = divergence.of();
+        var past = new CommonPast(of);
+        var _ =
+                OperationLog.salvage(
+                        log, of, 1, frame -> past.add(value(FrameCodec.readAlone(frame), frame)));
+        var view = replica.view();
+        return past.bounds(
+                divergence.common(),
+                RunHistory.read(view.read(RunHistory.key(of)).value()),
+                view.membership());
+    }
+
+    private static Tagged<Transaction> value(Decoded<Tagged<Transaction>> decoded, Frame frame) {
+        if (decoded instanceof Decoded.Value<Tagged<Transaction>>(var tagged)) {
+            return tagged;
+        }
+        throw new UncheckedIOException(
+                new IOException("an archived log has %s: %s".formatted(frame.first(), decoded)));
     }
 
     /// The replicas whose updates are in the archive of `of`: itself, and earlier replicas that
@@ -237,8 +270,7 @@ final class UpdateReissuer implements Runnable {
     private final class Reading {
 
         private final ReplicaId by;
-        private final ReplicaId of;
-        private final long cut;
+        private final CommonPast.Bounds common;
         private final Optional<Divergence> divergence;
         private final SkippedChangesFile notes;
         private final Parts.Collector collector = new Parts.Collector();
@@ -248,14 +280,12 @@ final class UpdateReissuer implements Runnable {
         /// @param by the replica that reissues its updates
         Reading(
                 ReplicaId by,
-                ReplicaId of,
-                long cut,
+                CommonPast.Bounds common,
                 Optional<Divergence> divergence,
                 SkippedChangesFile notes,
                 ReissueProgress before) {
             this.by = by;
-            this.of = of;
-            this.cut = cut;
+            this.common = common;
             this.divergence = divergence;
             this.notes = notes;
             last = before;
@@ -264,12 +294,12 @@ final class UpdateReissuer implements Runnable {
         void next(Frame frame) {
             frameBytes = frame.bytes().length();
             var whole = collector.next(decode(frame));
-            if (frame.first().counter() > cut
+            if (frame.first().counter() > common.certain()
                     && whole.payload() instanceof Transaction.Assembled(var parts)
                     && parts > 0) {
                 skipIncomplete(frame);
             }
-            if (frame.first().counter() > cut) {
+            if (frame.first().counter() > common.certain()) {
                 Sections.split(whole).forEach(this::next);
             }
         }
@@ -284,11 +314,16 @@ final class UpdateReissuer implements Runnable {
                 return;
             }
             try {
-                var reissued =
-                        reissue(
-                                by,
-                                divergence.map(point -> point.renamed(update)).orElse(update),
-                                notes);
+                var named = divergence.map(point -> point.renamed(update)).orElse(update);
+                var reissued = 0;
+                if (update.first().counter() > common.possible()) {
+                    reissued = reissue(by, named, notes);
+                } else if (!notes.have(
+                        named.first().plus(named.payload().effects().getFirst().offset()))) {
+                    var why = new TreeMap<Integer, String>();
+                    IntStream.range(0, changes).forEach(place -> why.put(place, UNDECIDED));
+                    notes.putAside(named, why);
+                }
                 last = last.with(reissued, changes - reissued);
                 show(last);
             } catch (InterruptedException stopped) {
@@ -315,17 +350,9 @@ final class UpdateReissuer implements Runnable {
                     frame.first().counter() == head.counter() + 1
                             ? FrameCodec.read(frame, head)
                             : FrameCodec.readAlone(frame);
-            return switch (decoded) {
-                case Decoded.Value<Tagged<Transaction>>(var tagged) -> {
-                    head = tagged.time().packed() > 0 ? Head.of(tagged) : head;
-                    yield tagged;
-                }
-                case Decoded.Malformed<Tagged<Transaction>> nonsense ->
-                        throw new UncheckedIOException(
-                                new IOException(
-                                        "the log of %s, set aside, has %s: %s"
-                                                .formatted(of, frame.first(), nonsense)));
-            };
+            var tagged = value(decoded, frame);
+            head = tagged.time().packed() > 0 ? Head.of(tagged) : head;
+            return tagged;
         }
     }
 

@@ -44,6 +44,11 @@ public record Divergence(ReplicaId of, long common, ReplicaId copy) {
                 new Divergence(of, common, new ReplicaId(of.name(), ~next.incarnation())));
     }
 
+    /// The same with another number of common events.
+    public Divergence after(long events) {
+        return new Divergence(of, events, copy);
+    }
+
     /// A later transaction of the copy, with the name of the copy.
     public Tagged<Transaction> renamed(Tagged<Transaction> update) {
         var first = new Dot(copy, update.first().counter());

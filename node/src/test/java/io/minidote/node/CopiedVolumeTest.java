@@ -1,5 +1,12 @@
 package io.minidote.node;
 
+import java.util.function.LongFunction;
+import io.minidote.storage.DataDirectory;
+import io.minidote.clock.VectorClock;
+import io.minidote.replica.Change;
+import io.minidote.crdt.ResettableCounter;
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Key;
 import static io.minidote.node.Nodes.SET;
 import static io.minidote.node.Nodes.added;
 import static io.minidote.node.Nodes.awaitServing;
@@ -50,6 +57,33 @@ class CopiedVolumeTest {
             added(node, what + i);
         }
         return elements;
+    }
+
+    /// The identity check is made to claim that the members have none of the replica's events.
+    @Test
+    void aNodeThatWronglyTakesItselfForACopyRepeatsOnlyItsUnsentUpdates() throws IOException {
+        var sales = new Key<>(SET.bucket(), Bytes.of("sales"), ResettableCounter.TYPE);
+        LongFunction<Change<?, ?, ?>> sale =
+                n -> new Change<>(sales, new ResettableCounter.Operation.Increment(n));
+        try (var nodes = new Nodes(folder, "a", "b").openAll()) {
+            var b = nodes.get("b");
+            var before = b.storage().replica();
+            Nodes.update(b, VectorClock.EMPTY, sale.apply(1000));
+            await().atMost(Nodes.LONG).until(() -> nodes.get("a").view().read(sales).exists());
+            Nodes.told(b, "cut", "a");
+            Nodes.update(b, VectorClock.EMPTY, sale.apply(18));
+            nodes.close("b");
+            try (var data = DataDirectory.open(nodes.data("b"), "b", 1)) {
+                data.setAside(7);
+                Files.writeString(Path.of(data.notesOn(before).path("parted")), "0");
+            }
+
+            var again = nodes.open("b");
+
+            await().atMost(Nodes.LONG)
+                    .until(() -> again.started().reissuer.progress().getFirst().finished());
+            assertThat(again.view().read(sales).value()).isEqualTo(1018L);
+        }
     }
 
     /// The copy runs while no member is reachable, and does more than the original did.

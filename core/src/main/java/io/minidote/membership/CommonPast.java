@@ -1,0 +1,82 @@
+package io.minidote.membership;
+
+import static java.util.Objects.requireNonNull;
+
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.LastWriterWinsRegister;
+import io.minidote.membership.RunHistory.Run;
+import io.minidote.transaction.Transaction;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+
+/// Finds the events that the cluster has in common with a replica that has taken itself for a copy.
+///
+/// The successor must not reissue those, even if the identity check was wrong. So it needs a proof
+/// that the cluster lacks an event. Either the event follows the last one that the cluster has or
+/// has reissued, or it follows the announcement of a run that the cluster does not have.
+///
+/// The archived log has the announcements of all its runs, and the cluster's data has the latest
+/// [RunHistory]. If they share no run, and that history has dropped earlier ones, nothing can be
+/// proved about the events before it.
+public final class CommonPast {
+
+    /// @param certain the cluster has the archived events up to this counter
+    /// @param possible it lacks those after this counter
+    public record Bounds(long certain, long possible) {}
+
+    private final ReplicaId replica;
+
+    /// The runs that the archived log knows, the oldest first.
+    private final SequencedSet<Run> runs = new LinkedHashSet<>();
+
+    /// Whether the archived log begins with the first event.
+    private boolean isWhole;
+
+    public CommonPast(ReplicaId replica) {
+        this.replica = replica;
+    }
+
+    /// Takes the replica's next transaction from its archived log.
+    public void add(Tagged<Transaction> archived) {
+        isWhole |= archived.first().counter() == 1;
+        for (var effect : archived.payload().effects()) {
+            if (effect.effect() instanceof LastWriterWinsRegister.Operation.Assign(var text)
+                    && effect.key().equals(RunHistory.key(replica))) {
+                runs.addAll(RunHistory.read(text).runs());
+            }
+        }
+    }
+
+    /// @param claimed the number of common events according to the identity check
+    /// @param theirs the replica's runs in the data of the cluster
+    /// @param membership in which the replica is retired
+    public Bounds bounds(long claimed, RunHistory theirs, Membership membership) {
+        var cut = requireNonNull(membership.retired().get(replica)).at();
+        var most = Math.max(cut, membership.reissued().getOrDefault(replica, 0L));
+        var own = new RunHistory(new ArrayList<>(runs));
+        var theirsAreAll = theirs.runs().size() < RunHistory.MOST;
+        long certain;
+        long possible;
+        if (theirs.runs().stream().anyMatch(runs::contains) || theirsAreAll && isWhole) {
+            certain = own.common(theirs);
+            possible = certain;
+        } else {
+            certain = claimed;
+            possible = firstRunFrom(theirsAreAll ? 0 : theirs.runs().getFirst().from());
+        }
+        return new Bounds(
+                Math.min(cut, Math.max(claimed, certain)),
+                Math.max(claimed, possible < cut ? possible : most));
+    }
+
+    /// The number of events before the first archived run that begins after `events` or later.
+    private long firstRunFrom(long events) {
+        return runs.stream()
+                .mapToLong(Run::from)
+                .filter(from -> from >= events)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+}
