@@ -63,7 +63,7 @@ interface DataSettings {
                     "log.retention.time",
                     Duration.ofDays(7),
                     "maximum time for which the log is kept for an absent member; after it the member needs "
-                            + "a state transfer when it returns");
+                            + "a state transfer when it returns. Own updates that no other member has stay longer");
 
     Setting<Long> LOG_HISTORY_BYTES =
             new Setting<>(

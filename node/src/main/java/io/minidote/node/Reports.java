@@ -13,6 +13,7 @@ import io.minidote.node.report.StrongReport;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
 import io.minidote.runtime.Loop;
+import io.minidote.storage.UnsharedUpdates;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -46,7 +47,7 @@ final class Reports {
                 lags,
                 runtime.storage.log().path(""),
                 loop.writer().appendedBytes(),
-                disk(loop),
+                disk(loop, replica),
                 loop.writer().diskFull(),
                 runtime.mailbox.requests(),
                 runtime.mailbox.bytes(),
@@ -71,11 +72,12 @@ final class Reports {
                 : PortWarnings.of(configuration);
     }
 
-    private static StatusReport.Disk disk(Loop loop) {
+    private static StatusReport.Disk disk(Loop loop, Status replica) {
         return new StatusReport.Disk(
                 loop.log().bytes(),
                 Duration.between(loop.log().begun(), Instant.now()),
                 loop.archive().heldBack(),
+                UnsharedUpdates.of(replica).prunedFrom(loop.log(), replica.persisted()),
                 loop.archive().snapshotBytes(),
                 loop.archive().largestSnapshot(loop.log()),
                 loop.archive().savedAt(),

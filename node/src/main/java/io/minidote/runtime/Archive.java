@@ -13,6 +13,7 @@ import io.minidote.storage.DiskFull;
 import io.minidote.storage.OperationLog;
 import io.minidote.storage.Retention;
 import io.minidote.storage.SnapshotDraft;
+import io.minidote.storage.UnsharedUpdates;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -67,6 +68,7 @@ public final class Archive {
     private static final int DRAFT_HEADER = 64 << 10;
 
     private volatile Action.KeepLog keptLog = Action.KeepLog.NOTHING;
+    private volatile UnsharedUpdates unshared;
     private volatile boolean capturing;
 
     /// Whether the disk has no room for more segments, so that a snapshot is due.
@@ -122,6 +124,7 @@ public final class Archive {
             BiConsumer<Incarnation, Throwable> failed) {
         this.options = options;
         this.clock = clock;
+        unshared = new UnsharedUpdates(options.node(), VectorClock.EMPTY);
         this.failed = failed;
         inHeap = isInHeap ? new HeapFiles(options.memory().guest()) : null;
         retention = isInHeap ? HeapFiles.retention(options.retention()) : options.retention();
@@ -571,6 +574,10 @@ public final class Archive {
         keptLog = log;
     }
 
+    void keep(UnsharedUpdates updates) {
+        unshared = updates;
+    }
+
     /// Deletes unneeded snapshots, and the part of the log that all members have, or that has
     /// exceeded its limits.
     void prune(Incarnation incarnation, VectorClock stable) {
@@ -592,7 +599,10 @@ public final class Archive {
                                     timeOfDay);
             countSnapshots(incarnation);
             var atMost = incarnation.log().affordable(needed);
-            var pruned = incarnation.log().prune(kept.during(keptLog), from, stable, atMost);
+            var pruned =
+                    incarnation
+                            .log()
+                            .prune(kept.during(keptLog).sparing(unshared), from, stable, atMost);
             heldBack = pruned.heldBack();
             if (pruned.segments() > 0 && inHeap == null) {
                 LOG.info("pruned {} segments of the log", pruned.segments());

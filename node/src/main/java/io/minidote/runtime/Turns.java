@@ -17,6 +17,7 @@ import io.minidote.replica.Status;
 import io.minidote.replica.StepLimit;
 import io.minidote.replica.WatchEvent;
 import io.minidote.state.View;
+import io.minidote.storage.UnsharedUpdates;
 import io.minidote.transfer.StateRetries.DiskAttempt;
 import io.minidote.turn.Mail;
 import io.minidote.turn.PendingCall;
@@ -353,6 +354,7 @@ final class Turns {
 
     private void inspected(Status seen) {
         memory.inspected(seen);
+        node.archive.keep(UnsharedUpdates.of(seen));
         node.strong.inspected(seen);
         holdFile.deleteIfHeld(seen.upgrade().hold());
         seen.states().fetching().ifPresent(this::checkDonor);

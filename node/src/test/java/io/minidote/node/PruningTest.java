@@ -4,10 +4,12 @@ import static io.minidote.node.Nodes.added;
 import static io.minidote.node.Nodes.elements;
 import static io.minidote.node.Nodes.told;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +60,32 @@ class PruningTest {
         try (var nodes = nodes("a", "b").with(Setting.LOG_RETENTION_BYTES, 1L << 20).openAll()) {
             nodes.close("b");
             var oldest = oldestSegment(nodes, "a");
+            assertThat(told(nodes.get("a"), "status", "--json")).contains("\"pruned_unshared\":0,");
             writeUntil(nodes.get("a"), () -> Files.notExists(oldest));
+            assertThat(told(nodes.get("a"), "status"))
+                    .containsPattern("pruned +[0-9]+ updates that no other member has confirmed");
+            nodes.open("b");
+            await().atMost(Nodes.LONG)
+                    .until(() ->
+                            told(nodes.get("a"), "status", "--json")
+                                    .contains("\"pruned_unshared\":0,"));
+        }
+    }
+
+    @Test
+    void ownUpdatesOutliveTheRetentionTimeUntilAnotherMemberHasThem() throws IOException {
+        try (var nodes =
+                nodes("a", "b", "c")
+                        .with(Setting.LOG_RETENTION_TIME, Duration.ofMillis(1))
+                        .openAll()) {
+            var a = nodes.get("a");
+            nodes.close("c");
+            told(a, "cut", "b");
+            var oldest = oldestSegment(nodes, "a");
+            writeUntil(a, () -> a.loop().archive().heldBack() > 0 || Files.notExists(oldest));
+            assertThat(oldest).exists();
+            told(a, "heal", "b");
+            writeUntil(a, () -> Files.notExists(oldest));
         }
     }
 

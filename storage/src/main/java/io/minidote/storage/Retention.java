@@ -12,6 +12,8 @@ import java.util.List;
 /// - Frames that a snapshot lacks are always kept.
 /// - Frames that a member lacks are kept for it, but no more than [#bytes] and no longer than
 ///   [#time]. After that it gets the whole state instead.
+/// - [#time] spares the [UnsharedUpdates]. [#bytes] and a full disk don't, because the survivor of
+///   two nodes must keep writing.
 /// - The history that [#historyBytes] and [#historyTime] ask for is kept in any case, with a
 ///   snapshot before it and some within it.
 ///
@@ -20,15 +22,17 @@ import java.util.List;
 /// @param historyBytes size of the log that is kept as history, `log.history.bytes`
 /// @param historyTime time for which frames are kept as history, `log.history.time`
 /// @param transfers the frames that are kept beyond `bytes` and `time` for receivers of a state
+/// @param unshared the updates that are kept beyond `time`
 public record Retention(
         long bytes,
         Duration time,
         long historyBytes,
         Duration historyTime,
-        Action.KeepLog transfers) {
+        Action.KeepLog transfers,
+        UnsharedUpdates unshared) {
 
     public Retention(long bytes, Duration time, long historyBytes, Duration historyTime) {
-        this(bytes, time, historyBytes, historyTime, Action.KeepLog.NOTHING);
+        this(bytes, time, historyBytes, historyTime, Action.KeepLog.NOTHING, UnsharedUpdates.NONE);
     }
 
     /// Minimum number of snapshots, so that a start survives a damaged one.
@@ -73,7 +77,9 @@ public record Retention(
                 break;
             }
             var lacking =
-                    !stable.covers(stretch.clock) && fits && isKeptForMembers(stretch, left, now);
+                    !stable.covers(stretch.clock)
+                            && fits
+                            && isKeptForMembers(stretch, left, stable, now);
             if (lacking || heldBack > 0) {
                 heldBack += stretch.bytes;
             } else {
@@ -84,10 +90,12 @@ public record Retention(
         return new Verdict(expendable, heldBack);
     }
 
-    private boolean isKeptForMembers(Stretch stretch, long left, Instant now) {
+    private boolean isKeptForMembers(Stretch stretch, long left, VectorClock stable, Instant now) {
         return stretch.end > transfers.from()
                 ? left - transfers.bytes() <= bytes
-                : left <= bytes && !stretch.ended.isBefore(now.minus(time));
+                : left <= bytes
+                        && (!stretch.ended.isBefore(now.minus(time))
+                                || unshared.areIn(stretch.clock, stable));
     }
 
     private boolean isHistory(Stretch stretch, long left, Instant now) {
@@ -97,12 +105,17 @@ public record Retention(
 
     /// The same rules without history.
     public Retention withoutHistory() {
-        return new Retention(bytes, time, 0, Duration.ZERO, transfers);
+        return new Retention(bytes, time, 0, Duration.ZERO, transfers, unshared);
     }
 
     /// The same rules during these transfers.
     public Retention during(Action.KeepLog kept) {
-        return new Retention(bytes, time, historyBytes, historyTime, kept);
+        return new Retention(bytes, time, historyBytes, historyTime, kept, unshared);
+    }
+
+    /// The same rules while no other member has these updates.
+    public Retention sparing(UnsharedUpdates updates) {
+        return new Retention(bytes, time, historyBytes, historyTime, transfers, updates);
     }
 
     /// A snapshot with which a view of an earlier moment can begin.

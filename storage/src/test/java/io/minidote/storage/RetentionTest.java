@@ -64,6 +64,19 @@ class RetentionTest {
     }
 
     @Test
+    void ownUpdatesThatNoMemberHasOutliveTheTimeButNotTheBytesOrTheDisk() {
+        var unshared = new UnsharedUpdates("a", upTo(15));
+        var never = new Retention(1000, Duration.ZERO, 0, Duration.ZERO).sparing(unshared);
+        assertThat(judge(never, 30, 0)).isEqualTo(new Retention.Verdict(1, 200));
+        assertThat(judge(never, 30, 20)).isEqualTo(new Retention.Verdict(2, 100));
+        assertThat(never.judge(STRETCHES, TOTAL, 250, 30, upTo(0), NOW).stretches()).isEqualTo(2);
+        var little = new Retention(250, Duration.ZERO, 0, Duration.ZERO).sparing(unshared);
+        assertThat(judge(little, 30, 0).stretches()).isEqualTo(2);
+        var ofOthers = never.sparing(new UnsharedUpdates("b", VectorClock.EMPTY));
+        assertThat(judge(ofOthers, 30, 0).stretches()).isEqualTo(3);
+    }
+
+    @Test
     void norMoreThanTheDiskHasRoomForUnderAnyLimits() {
         var most = new Retention(Long.MAX_VALUE, WEEK, Long.MAX_VALUE, WEEK);
         assertThat(most.judge(STRETCHES, TOTAL, 250, 30, upTo(0), NOW))

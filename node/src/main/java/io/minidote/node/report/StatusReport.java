@@ -80,6 +80,7 @@ public record StatusReport(
     /// @param log bytes of the log's files
     /// @param oldest age of the oldest of them
     /// @param heldBack bytes of those that are kept only for a member that lacks them
+    /// @param prunedUnshared number of pruned own updates that no other member has confirmed
     /// @param snapshots bytes of the snapshots
     /// @param largestSnapshot bytes of the largest snapshot for which the disk has room
     /// @param savedAt time of the newest snapshot, if one was written since the start
@@ -89,6 +90,7 @@ public record StatusReport(
             long log,
             Duration oldest,
             long heldBack,
+            long prunedUnshared,
             long snapshots,
             OptionalLong largestSnapshot,
             Optional<Instant> savedAt,
@@ -155,6 +157,7 @@ public record StatusReport(
         values.put("oldest_seconds", disk.oldest().toSeconds());
         values.put("held_back_bytes", disk.heldBack());
         blocking().ifPresent(member -> values.put("held_back_by", member.replica().toString()));
+        values.put("pruned_unshared", disk.prunedUnshared());
         values.put("disk_full", diskFull);
         return values;
     }

@@ -242,6 +242,12 @@ public final class StatusText {
                                                 bytes(report.disk().heldBack()),
                                                 member.replica(),
                                                 count(member.behind()))));
+        if (report.disk().prunedUnshared() > 0) {
+            facts.put(
+                    "pruned",
+                    "%s updates that no other member has confirmed: THEY ARE LOST IF THIS NODE IS FORGOTTEN"
+                            .formatted(count(report.disk().prunedUnshared())));
+        }
         facts.put(
                 "snapshot",
                 report.disk()

@@ -36,6 +36,7 @@ import io.minidote.storage.Progress;
 import io.minidote.storage.SnapshotDraft;
 import io.minidote.storage.Snapshots;
 import io.minidote.storage.StoredSnapshot;
+import io.minidote.storage.UnsharedUpdates;
 import io.minidote.store.Layout;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
@@ -68,6 +69,7 @@ final class NodeDisk {
     private SnapshotDraft draft;
     private int headerBytes = DRAFT_HEADER;
     private Action.KeepLog keptLog = Action.KeepLog.NOTHING;
+    private UnsharedUpdates unshared;
     private final List<Bytes> drafted = new ArrayList<>();
     private final Map<ReplicaId, Head> heads;
 
@@ -110,6 +112,7 @@ final class NodeDisk {
         this.tell = tell;
         self = node.self();
         run = node.run();
+        unshared = UnsharedUpdates.allOf(self);
         synced = log.persisted();
         durable = log.clock();
         appendedAtStart = log.appended();
@@ -223,11 +226,15 @@ final class NodeDisk {
         }
     }
 
+    void keep(UnsharedUpdates updates) {
+        unshared = updates;
+    }
+
     private void prune(VectorClock stable) throws IOException {
         var inAll =
                 snapshots.prune(
                         node.retention(), log::bytesFrom, LogTimes.NONE, node.clock().now());
-        var pruned = log.prune(node.retention().during(keptLog), inAll, stable);
+        var pruned = log.prune(node.retention().during(keptLog).sparing(unshared), inAll, stable);
         run.tally.add(Count.SEGMENTS_PRUNED, pruned.segments());
         blockedBelow = pruned.heldBack() > 0 ? Optional.of(stable) : Optional.empty();
         costs.headMap(inAll, false).clear();

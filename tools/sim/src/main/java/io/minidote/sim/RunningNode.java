@@ -27,6 +27,7 @@ import io.minidote.storage.Progress;
 import io.minidote.storage.Snapshots;
 import io.minidote.storage.StateFiles;
 import io.minidote.storage.SyncMode;
+import io.minidote.storage.UnsharedUpdates;
 import io.minidote.turn.PendingCall;
 import java.io.IOException;
 import java.time.Duration;
@@ -603,6 +604,7 @@ final class RunningNode {
         if (response instanceof Response.Inspected(var status)) {
             run.tally.add(Count.EVICTED, settings.eviction().evicted() - evicted);
             evicted = settings.eviction().evicted();
+            disk.keep(UnsharedUpdates.of(status));
             awaitsDonor =
                     status.states()
                             .fetching()
