@@ -60,6 +60,8 @@ public enum Capability {
     /// A reset takes no memory for each incremented element that it names.
     HIDDEN_TRACES(6),
 
+    /// The answer to a probe names the transactions that have arrived.
+    TAKEN_EVENTS(7),
     /// A member tells a peer which floor it has counted for it.
     RETURNED_FLOORS(7);
 

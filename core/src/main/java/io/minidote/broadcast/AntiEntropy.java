@@ -221,6 +221,7 @@ public final class AntiEntropy {
         for (var peer : peers.values()) {
             if (peer.id.name().equals(name)) {
                 peer.connected = false;
+                peer.taken = VectorClock.EMPTY;
                 peer.answers.clear();
                 if (peer.hasRoutes) {
                     follow(peer, Routing.NONE);
@@ -232,6 +233,31 @@ public final class AntiEntropy {
                 puller.cancel(peer.id);
             }
         }
+    }
+
+    /// The link has lost a backlog for this peer, except perhaps a begun message.
+    public void interrupted(String name) {
+        transit.interrupted(name);
+        for (var peer : peers.values()) {
+            if (peer.id.name().equals(name)) {
+                continueAt(peer, VectorClock.EMPTY);
+            }
+        }
+    }
+
+    /// A peer has taken in these events. After an interruption its feeds continue there, not at its
+    /// report: transactions that wait for another origin are not reported, and would be sent first
+    /// on each connection.
+    public void takenBy(ReplicaId from, VectorClock taken) {
+        var peer = peers.get(from);
+        if (peer != null && transit.isInterrupted(from.name())) {
+            continueAt(peer, taken);
+        }
+    }
+
+    private void continueAt(PeerExchange peer, VectorClock taken) {
+        peer.taken = taken;
+        peer.feeds.values().forEach(this::rewind);
     }
 
     /// A transaction of this replica is on disk, and may be sent.
@@ -289,9 +315,10 @@ public final class AntiEntropy {
         tails.dropUpTo(origin, Math.min(available(origin), needed(origin)));
     }
 
-    /// Continues after the last event that the peer has acknowledged.
+    /// Continues after the last event that the peer is known to have.
     private void rewind(PeerFeed feed) {
-        feed.continueAfter(feed.acknowledged, persisted, now);
+        var last = Math.max(feed.acknowledged, feed.peer.taken.get(feed.origin));
+        feed.continueAfter(last, persisted, now);
     }
 
     /// Sends to each peer as many transactions as its windows allow.
@@ -398,7 +425,8 @@ public final class AntiEntropy {
         var feed = peer.feeds.get(pull.origin());
         if (feed != null && peer.clock.isPresent() && pull.from() > feed.acknowledged) {
             pushFrom(feed, pull.from());
-        } else if (!isOnItsWay(peer, pull)
+        } else if (transit.maySend(from.name())
+                && !isOnItsWay(peer, pull)
                 && sentBounds.mayGive(from)
                 && peer.pulls.size() < MOST_PULLS
                 && peer.pulls.add(pull.origin())) {
@@ -456,8 +484,8 @@ public final class AntiEntropy {
         } else {
             feed.fetching = false;
         }
-        if (!sentBounds.mayGive(peer.id)) {
-            return; // it was silent meanwhile, and will ask again
+        if (!sentBounds.mayGive(peer.id) || transit.isInterrupted(peer.id.name())) {
+            return; // it was silent or cut off meanwhile, and will ask again
         }
         if (frames.isEmpty() && fetch.from() < wholeFrom) {
             if (feed != null) { // it is told again after a while, unless it has made progress
@@ -525,7 +553,8 @@ public final class AntiEntropy {
                 || peer.clock.isEmpty()
                 || feed.fetching
                 || !hasMore(feed)
-                || !sentBounds.mayGive(peer.id)) {
+                || !sentBounds.mayGive(peer.id)
+                || !transit.maySend(peer.id.name())) {
             return;
         }
         // Each feed needs a window of its own: the peer may wait for one while the others are full.

@@ -26,6 +26,9 @@ final class PeerExchange {
     /// The clock that it has reported. Nothing is sent to it before the first report.
     Optional<VectorClock> clock = Optional.empty();
 
+    /// The events that it had taken in after the latest interruption; empty if it has not told.
+    VectorClock taken = VectorClock.EMPTY;
+
     /// The replicas that it hears, by its latest report.
     Set<ReplicaId> hears = Collections.emptySet();
 

@@ -234,6 +234,10 @@ public sealed interface PeerMessage {
     /// with an [Echo], and then requests the data that it still lacks.
     record Probe(long number) implements PeerMessage {}
 
+    /// The events that the sender has delivered or that wait there, of the origins that the
+    /// receiver pushes to it. It precedes each [Echo]. Format level 7.
+    record Taken(VectorClock events) implements PeerMessage {}
+
     /// The answer to a [Probe].
     record Echo(long number) implements PeerMessage {}
 

@@ -149,6 +149,17 @@ public final class Puller {
         });
     }
 
+    /// The entries of a clock for the origins that a peer pushes, or may push next.
+    public VectorClock pushedBy(ReplicaId peer, VectorClock clock) {
+        var pushed = VectorClock.EMPTY;
+        for (var origin : clock.replicas()) {
+            if (origin.equals(peer) || feeds(peer, origin)) {
+                pushed = pushed.with(origin, clock.get(origin));
+            }
+        }
+        return pushed;
+    }
+
     void tick(Instant now, VectorClock taken, boolean isOn) {
         this.now = now;
         this.isOn = isOn;

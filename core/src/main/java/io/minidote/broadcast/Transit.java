@@ -17,6 +17,10 @@ import java.util.function.BiConsumer;
 /// A receiver waits as long as data of the peer [arrive][#isArriving], because the missing ones may
 /// be behind them.
 ///
+/// A link may continue a begun message on its next connection. So after an [#interrupted] backlog,
+/// the sender waits for an echo before it sends any data. Otherwise a copy would follow that
+/// message at each break, and take half of a thin link.
+///
 /// A link that reorders data can cause a needless repetition, but no loss.
 public final class Transit {
 
@@ -27,6 +31,9 @@ public final class Transit {
     private final class Line {
         /// The highest mark that has passed.
         long passed;
+
+        /// The mark at the latest interruption of a backlog.
+        long interrupted;
 
         /// The number of the latest probe.
         long probed;
@@ -135,10 +142,33 @@ public final class Transit {
         probe(peer);
     }
 
-    /// The connection has ended, and with it everything that was on its way.
+    /// The connection has ended during a backlog. Any data may still be on their way.
+    public void interrupted(String peer) {
+        var line = line(peer);
+        line.passed = 0;
+        line.interrupted = next;
+    }
+
+    /// Whether no echo has shown the outcome of an interruption yet.
+    public boolean isInterrupted(String peer) {
+        var line = line(peer);
+        return line.passed < line.interrupted;
+    }
+
+    /// Whether data may be sent. If the answer is no, a probe finds out.
+    public boolean maySend(String peer) {
+        return mayRepeat(peer, line(peer).interrupted);
+    }
+
+    /// The connection has ended. So has everything that was on its way, unless a backlog was
+    /// interrupted.
     public void disconnected(String peer) {
         var line = new Line();
-        line.passed = next++;
+        if (isInterrupted(peer)) {
+            line.interrupted = next;
+        } else {
+            line.passed = next++;
+        }
         lines.replace(peer, line);
     }
 

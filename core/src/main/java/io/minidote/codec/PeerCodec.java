@@ -78,6 +78,9 @@ public final class PeerCodec {
     /// Belongs to format level 6, like the kinds of [RouteCodec].
     private static final int FORWARDED = 90;
 
+    /// Belongs to format level 7.
+    private static final int TAKEN = 113;
+
     /// A probe is written as a pull of the events of an invented origin with this name, and its
     /// echo as the empty answer. So replicas of every release answer it.
     private static final String PROBE = "minidote.probe";
@@ -299,6 +302,10 @@ public final class PeerCodec {
                 out.writeVarint(count);
                 out.writeBytes(runs);
             }
+            case PeerMessage.Taken(var events) -> {
+                out.writeByte(TAKEN);
+                out.writeClock(events);
+            }
             case PeerMessage.Capacity(var memory, var snapshot) -> {
                 out.writeByte(CAPACITY);
                 out.writeVarint(memory);
@@ -390,6 +397,7 @@ public final class PeerCodec {
                                     in.readReplica(),
                                     in.readVarint(Long.MAX_VALUE, "a counter"),
                                     in.readBytes());
+                    case TAKEN -> new PeerMessage.Taken(in.readClock());
                     case CAPACITY ->
                             new PeerMessage.Capacity(
                                     in.readVarint(Long.MAX_VALUE, "a size"),

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.CausalBroadcast;
 import io.minidote.broadcast.CausalBroadcast.Arrival;
 import io.minidote.broadcast.CausalBroadcast.Receipt;
@@ -200,6 +201,10 @@ final class RemoteApplier {
     }
 
     void probed(ReplicaId from, PeerMessage.Probe probe) {
+        if (context.accepts(from, Capability.TAKEN_EVENTS)) {
+            var pushed = context.antiEntropy().puller().pushedBy(from, context.broadcast.taken());
+            context.send(from.name(), new PeerMessage.Taken(pushed));
+        }
         context.send(from.name(), new PeerMessage.Echo(probe.number()));
         context.antiEntropy().puller().probed(from, context.broadcast.taken());
         context.stateFetcher.probed(from);

@@ -442,6 +442,7 @@ public final class Replica {
                 context.transit.lost(peer);
                 strongHandler.lost(peer);
             }
+            case Input.Interrupted(var peer) -> context.antiEntropy().interrupted(peer);
             case Input.Arriving(var peer) -> context.transit.arriving(peer);
             case Input.Received(var envelope) -> receive(envelope);
             case Input.Persisted(var appends) -> context.outbox.persisted(appends);
@@ -633,6 +634,7 @@ public final class Replica {
             case PeerMessage.Strong strong -> strongHandler.received(from, strong);
             case PeerMessage.Pull pull -> context.antiEntropy().pulled(from, pull);
             case PeerMessage.Probe probe -> remoteApplier.probed(from, probe);
+            case PeerMessage.Taken(var events) -> context.antiEntropy().takenBy(from, events);
             case PeerMessage.Echo(var number) -> context.transit.echoed(from.name(), number);
             case PeerMessage.Pruned pruned -> mergeHandler.pruned(from, pruned);
             case PeerMessage.State chunk -> context.stateFetcher.received(from, chunk);

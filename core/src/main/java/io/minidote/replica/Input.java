@@ -244,6 +244,10 @@ public sealed interface Input {
     /// The link may have lost messages for the peer of this name.
     record Lost(String peer) implements Input {}
 
+    /// The connection to the peer of this name has ended during a backlog. The link may continue a
+    /// begun message on the next one.
+    record Interrupted(String peer) implements Input {}
+
     /// Bytes of an incomplete message are arriving from the peer of this name, or its messages wait
     /// in a backlog of this node.
     record Arriving(String peer) implements Input {}

@@ -304,7 +304,10 @@ public final class Donor {
     private void read(Transfer transfer) {
         var most = Math.max(WINDOW, transfer.window / 2);
         var count = Math.min(most, transfer.asked + transfer.window - transfer.next);
-        if (!transfer.isReading && transfer.next != transfer.length && count > 0) {
+        if (!transfer.isReading
+                && transfer.next != transfer.length
+                && count > 0
+                && transit.maySend(transfer.to.name())) {
             transfer.isReading = true;
             context.hold(new Action.ReadState(transfer.number, transfer.next, count));
         }

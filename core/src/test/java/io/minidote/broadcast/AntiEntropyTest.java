@@ -190,6 +190,70 @@ class AntiEntropyTest {
         assertThat(fetches).as("it is lost").hasSize(3);
     }
 
+    private void breakConnection() {
+        antiEntropy.interrupted(PEER.name());
+        transit.disconnected(PEER.name());
+        antiEntropy.disconnected(PEER.name());
+        out.clear();
+        acknowledge(PEER, clock(0, 0));
+    }
+
+    @Test
+    void anInterruptedPushWaitsForTheBegunMessageOverManyConnections() {
+        tick(0, clock(0, 0));
+        acknowledge(PEER, clock(0, 0));
+        own(1, 4);
+        for (var second = 1; second <= 5; second++) {
+            breakConnection();
+            tick(second * 1_000L, clock(4, 0));
+            antiEntropy.pulled(PEER, new PeerMessage.Pull(SELF, 1));
+            assertThat(out).isEmpty();
+        }
+        transit.echoed(PEER.name(), probes.getFirst());
+        antiEntropy.pump();
+        assertThat(out).as("after the echo of an earlier connection").isEmpty();
+
+        acknowledge(PEER, clock(2, 0));
+        echo(PEER);
+        antiEntropy.pump();
+        assertThat(out).containsExactly("peer: self 3..4");
+    }
+
+    @Test
+    void anInterruptedPushSkipsTransactionsThatWaitAtThePeer() {
+        tick(0, clock(0, 0));
+        acknowledge(PEER, clock(0, 0));
+        own(1, 4);
+        breakConnection();
+
+        antiEntropy.takenBy(PEER, clock(3, 0));
+        echo(PEER);
+        antiEntropy.pump();
+        assertThat(out).containsExactly("peer: self 4..4");
+
+        antiEntropy.pulled(PEER, new PeerMessage.Pull(SELF, 1));
+        tick(5_000, clock(4, 0));
+        echo(PEER);
+        antiEntropy.pulled(PEER, new PeerMessage.Pull(SELF, 1));
+        assertThat(out).as("the peer has dropped them").contains("peer: self 1..2");
+    }
+
+    @Test
+    void anInterruptedAnswerIsRepeatedOnlyAfterAnEcho() {
+        var pull = new PeerMessage.Pull(OTHER, 1);
+        tick(0, VectorClock.EMPTY);
+        acknowledge(PEER, clock(0, 0));
+        antiEntropy.pulled(PEER, pull);
+        antiEntropy.fetched(fetches.getFirst(), List.of(frame(OTHER, 1)), 1);
+        breakConnection();
+
+        antiEntropy.pulled(PEER, pull);
+        assertThat(fetches).hasSize(1);
+        echo(PEER);
+        antiEntropy.pulled(PEER, pull);
+        assertThat(fetches).hasSize(2);
+    }
+
     @Test
     void aPeerFarBehindIsServedFromTheLogUntilItIsNear() {
         own(1, 12);

@@ -116,6 +116,14 @@ class PeerCodecTest {
                 });
     }
 
+    @Test
+    void goldenTakenEvents() {
+        var envelope = new Envelope(A, 0xC1, new PeerMessage.Taken(VectorClock.EMPTY.with(A, 300)));
+        var bytes = PeerCodec.write(envelope);
+        assertThat(HexFormat.of().formatHex(bytes.toArray())).endsWith("c1" + "710101ac02");
+        assertThat(PeerCodec.read(bytes)).isEqualTo(new Decoded.Value<>(envelope));
+    }
+
     private static void assertSameBytes(PeerMessage message, PeerMessage earlier) {
         var bytes = PeerCodec.write(new Envelope(A, 1, earlier));
         assertThat(PeerCodec.write(new Envelope(A, 1, message))).isEqualTo(bytes);

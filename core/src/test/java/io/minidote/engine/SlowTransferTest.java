@@ -95,6 +95,33 @@ class SlowTransferTest extends TransferScenario {
         assertEachChunkWasSentOnce();
     }
 
+    /// Each chunk takes three connections. The link keeps it, and drops the others.
+    @Test
+    void aTransferOverBreakingConnectionsRepeatsNoBegunChunk() {
+        begin();
+        arrive(1);
+        for (var chunks = 0; chunks < 5; chunks++) {
+            var begun = queue.element();
+            for (var breaks = 0; breaks < 3; breaks++) {
+                queue.clear();
+                queue.add(begun);
+                cluster.machine("a").step(new Input.Interrupted("b"));
+                cluster.machine("a").step(new Input.Disconnected("b"));
+                cluster.machine("b").step(new Input.Disconnected("a"));
+                cluster.machine("a").step(new Input.Connected("b"));
+                cluster.machine("b").step(new Input.Connected("a"));
+                receivePiecesFor(3);
+                assertThat(queue.stream().filter(TransferScenario::isChunk)).hasSize(1);
+            }
+            arrive(queue.size());
+            assertThat(index(queue.element())).isEqualTo(index(begun) + 1);
+        }
+    }
+
+    private static int index(Message chunk) {
+        return ((PeerMessage.State) chunk.content()).index();
+    }
+
     @Test
     void theWindowGrowsWithTheAcknowledgements() {
         cluster.chunkBytes = 50;

@@ -195,6 +195,11 @@ public final class CuttableLink implements Link {
         }
 
         @Override
+        public void interrupted(String peer) {
+            mine.interrupted(peer);
+        }
+
+        @Override
         public void arriving(String peer) {
             if (!cut.contains(peer)) {
                 mine.arriving(peer);

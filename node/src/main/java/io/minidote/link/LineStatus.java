@@ -13,6 +13,8 @@ import java.util.Optional;
 /// @param receivedWireBytes all bytes received, counted in the same way
 /// @param unfinishedBytes the rest of the messages whose beginning has been sent
 /// @param bytesPerSecond of messages, before compression, in the last seconds
+/// @param keptBytes of begun messages in both directions, which outlast a connection
+/// @param resumedBytes of sent messages that a new connection did not have to carry again
 public record LineStatus(
         Optional<Duration> roundTrip,
         boolean isCompressed,
@@ -20,7 +22,10 @@ public record LineStatus(
         long wireBytes,
         long receivedWireBytes,
         long unfinishedBytes,
-        long bytesPerSecond) {
+        long bytesPerSecond,
+        long keptBytes,
+        long resumedBytes) {
 
-    public static final LineStatus NONE = new LineStatus(Optional.empty(), false, 0, 0, 0, 0, 0);
+    public static final LineStatus NONE =
+            new LineStatus(Optional.empty(), false, 0, 0, 0, 0, 0, 0, 0);
 }

@@ -11,7 +11,8 @@ import java.util.Map;
 /// Peers are configured or learnt: from their own connections, from the places where the node was
 /// told to look, and from reports of other peers. A message is received whole and unchanged or not
 /// at all. In the normal case, while connections last, messages from one peer are received once,
-/// and those of one [Priority] in the order in which they were sent.
+/// and those of one [Priority] in the order in which they were sent. A large message that has begun
+/// may continue on a later connection, however long after.
 public interface Link extends AutoCloseable {
 
     /// Begins to listen, to connect and to receive; does not wait for any peer. Once only.
@@ -91,6 +92,11 @@ public interface Link extends AutoCloseable {
         /// Messages for this peer may have been lost: its connection has ended, or its queue was
         /// emptied or had no room. Told after the loss, and after a full queue has drained.
         default void lost(String peer) {}
+
+        /// The connection to this peer has ended during a backlog of bulk data. A message that had
+        /// begun may continue on the next connection, ahead of all later ones. Told before
+        /// [#disconnected] and [#lost].
+        default void interrupted(String peer) {}
 
         /// Bytes of an incomplete message of this peer are arriving. Told a few times a second.
         default void arriving(String peer) {}

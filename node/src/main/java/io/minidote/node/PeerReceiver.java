@@ -88,6 +88,11 @@ final class PeerReceiver implements Link.Receiver {
     }
 
     @Override
+    public void interrupted(String peer) {
+        node.loop.tell(new Input.Interrupted(peer));
+    }
+
+    @Override
     public void arriving(String peer) {
         node.loop.tell(new Input.Arriving(peer));
     }

@@ -90,6 +90,7 @@ final class FlightRecorder {
             case Input.Connected(var peer) -> Entry.of("connected", peer);
             case Input.Disconnected(var peer) -> Entry.of("disconnected", peer);
             case Input.Lost(var peer) -> Entry.of("lost messages for", peer);
+            case Input.Interrupted(var peer) -> Entry.of("interrupted backlog for", peer);
             case Input.Arriving(var peer) -> Entry.of("arriving from", peer);
             case Input.Received(var envelope) -> received(envelope);
             case Input.Persisted(var appends) -> Entry.of("persisted", appends);

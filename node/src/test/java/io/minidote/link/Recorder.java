@@ -15,6 +15,7 @@ public final class Recorder implements Link.Receiver {
     private final List<String> losses = new ArrayList<>();
 
     private int arrivals;
+    private int interruptions;
     private Standing standing = Standing.NONE;
     private List<PeerAddress> learnt = List.of();
 
@@ -42,6 +43,16 @@ public final class Recorder implements Link.Receiver {
     @Override
     public synchronized void arriving(String peer) {
         arrivals++;
+    }
+
+    @Override
+    public synchronized void interrupted(String peer) {
+        interruptions++;
+    }
+
+    /// How often an interrupted backlog was reported.
+    public synchronized int interruptions() {
+        return interruptions;
     }
 
     /// The peers for which messages were reported as lost.

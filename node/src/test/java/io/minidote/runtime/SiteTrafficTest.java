@@ -21,7 +21,7 @@ class SiteTrafficTest {
         sites.forEach((name, site) -> members.put(new ReplicaId(name, 1), site));
         var links = new TreeMap<String, LinkStatus.Peer>();
         sent.forEach((name, bytes) -> {
-            var line = new LineStatus(Optional.empty(), true, 999, bytes, 2L * bytes, 0, 0);
+            var line = new LineStatus(Optional.empty(), true, 999, bytes, 2L * bytes, 0, 0, 0, 0);
             links.put(name, new LinkStatus.Peer(true, 0, 0, 0, 0, 999, 999, line));
         });
         traffic.note(new MemberSites(members), links);

@@ -7,8 +7,15 @@ import java.util.List;
 /// The pieces of one large message that have arrived so far.
 final class Assembly {
 
+    /// The number that its sender has given it; 0 if it ends with its connection.
+    final long number;
+
     private final List<Bytes> pieces = new ArrayList<>();
     private int length;
+
+    Assembly(long number) {
+        this.number = number;
+    }
 
     int length() {
         return length;

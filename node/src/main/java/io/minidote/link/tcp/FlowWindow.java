@@ -104,6 +104,16 @@ final class FlowWindow {
         fullAt = hasRoom() ? fullAt : now;
     }
 
+    /// The bytes that have been sent.
+    synchronized long position() {
+        return sent;
+    }
+
+    /// The bytes that the peer has read, by its receipts.
+    synchronized long confirmed() {
+        return received;
+    }
+
     synchronized boolean hasRoom() {
         return sent - received < window;
     }
@@ -113,9 +123,11 @@ final class FlowWindow {
         return sent - received < 2 * window + INITIAL;
     }
 
-    /// The bytes between two pings: what the line carries in a quarter of [#SLACK].
+    /// The bytes between two pings: what the line carries in a quarter of [#SLACK]. A new
+    /// connection begins with short steps: it may be too slow or too brief for a longer frame.
     synchronized int step() {
-        return (int) Math.max(LEAST_STEP, window * (SLACK / 4) / (shortest + SLACK));
+        var fitting = window * (SLACK / 4) / (shortest + SLACK);
+        return (int) Math.max(LEAST_STEP, Math.min(fitting, received / 4));
     }
 
     synchronized boolean wantsPing(long now) {

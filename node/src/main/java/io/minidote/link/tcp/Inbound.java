@@ -10,9 +10,7 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.stack.IpAddress;
@@ -57,9 +55,6 @@ final class Inbound {
 
     /// Whether the caller may send the extended frames.
     private boolean isExtended;
-
-    /// The incomplete message of each lane.
-    private final Map<Priority, Assembly> incomplete = new EnumMap<>(Priority.class);
 
     /// Present once compression has been accepted. Guarded by [#unpacking].
     private Zstd.@Nullable Unpacker unpacker;
@@ -293,12 +288,14 @@ final class Inbound {
         switch (frame) {
             case LinkFrame.Hello _, LinkFrame.Foreign _ ->
                     throw new Refused("expected one hello, found a second");
-            case LinkFrame.Welcome _, LinkFrame.Refusal _, LinkFrame.Receipt _ ->
+            case LinkFrame.Welcome _, LinkFrame.Refusal _, LinkFrame.Receipt _, LinkFrame.Kept _ ->
                     throw new Refused("expected what a peer says, found an answer");
+            case LinkFrame.Known ask when isExtended && ask.equals(LinkFrame.askForKept()) ->
+                    reply(from, new LinkFrame.Kept(from.incomplete.prefixes()));
             case LinkFrame.Known(var addresses) -> host.told(addresses);
             case LinkFrame.Beat(var hearing) -> from.heardBeat(this, hearing);
             case LinkFrame.Messages(var messages) -> {
-                if (!isExtended && !incomplete.isEmpty()) {
+                if (!isExtended && from.incomplete.hasUnnumbered()) {
                     throw new Refused("expected the next part of a message, found other messages");
                 }
                 messages.forEach(message -> hand(from, message, receiver));
@@ -308,16 +305,16 @@ final class Inbound {
                     keep(from, new LinkFrame.Piece(Priority.BULK, piece, last), receiver);
             case LinkFrame.Piece piece when isExtended -> keep(from, piece, receiver);
             case LinkFrame.Ping(var wantsPacked) when isExtended ->
-                    confirm(from, wantsPacked && acceptPacked());
+                    reply(from, new LinkFrame.Receipt(wantsPacked && acceptPacked()));
             case LinkFrame.Piece _, LinkFrame.Ping _ ->
                     throw new Refused("it sends extended frames, which its hello did not announce");
             case LinkFrame.Packed _ -> throw new Refused("its frame is compressed twice");
         }
     }
 
-    private void confirm(Peer to, boolean acceptsPacked) {
+    private void reply(Peer to, LinkFrame frame) {
         try {
-            var bytes = answer(new LinkFrame.Receipt(acceptsPacked));
+            var bytes = answer(frame);
             to.plainBytes.addAndGet(bytes);
             to.wireBytes.addAndGet(bytes);
         } catch (IOException gone) {
@@ -326,20 +323,11 @@ final class Inbound {
     }
 
     private void keep(Peer from, LinkFrame.Piece frame, Link.Receiver receiver) {
-        var piece = frame.piece();
-        if (piece.length() == 0) {
-            throw new Refused("a part of a message is empty");
-        }
-        var message = incomplete.computeIfAbsent(frame.lane(), _ -> new Assembly());
-        if (piece.length() > maxMessage - message.length()) {
-            throw tooLarge(message.length() + (long) piece.length());
-        }
-        message.add(piece);
-        if (frame.last()) {
-            incomplete.remove(frame.lane());
+        var complete = from.incomplete.add(this, frame);
+        if (complete.isPresent()) {
             from.reading(this, true);
             try {
-                hand(from, message.join(), receiver);
+                hand(from, complete.get().join(), receiver);
                 receiver.flush();
             } finally {
                 from.reading(this, false);
@@ -353,14 +341,14 @@ final class Inbound {
 
     private void hand(Peer from, Bytes message, Link.Receiver receiver) {
         if (message.length() > maxMessage) {
-            throw tooLarge(message.length());
+            throw tooLarge(message.length(), maxMessage);
         }
         from.received.incrementAndGet();
         from.receivedBytes.addAndGet(message.length());
         receiver.received(from.name, message);
     }
 
-    private Refused tooLarge(long length) {
+    static Refused tooLarge(long length, int maxMessage) {
         return new Refused(
                 "a message has %d bytes or more; the maximum here is %d, which follows from limit.transaction and limit.message"
                         .formatted(length, maxMessage));

@@ -393,6 +393,14 @@ public final class JGroupsLink implements Link {
         }
 
         @Override
+        public void interrupted(String peer) {
+            var current = target;
+            if (current != null) {
+                current.interrupted(peer);
+            }
+        }
+
+        @Override
         public void arriving(String peer) {
             var current = target;
             if (current != null) {

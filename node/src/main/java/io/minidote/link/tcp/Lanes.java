@@ -4,9 +4,9 @@ import static io.minidote.link.Priority.BULK;
 import static io.minidote.link.Priority.CONSENSUS;
 import static io.minidote.link.Priority.URGENT;
 
-import io.minidote.base.Bytes;
 import io.minidote.link.Priority;
 import io.minidote.link.SendQueue;
+import io.minidote.link.tcp.UnconfirmedMessages.Rest;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
@@ -29,22 +29,26 @@ final class Lanes {
         URGENT_MESSAGES
     }
 
-    /// @param from the first byte that has not been sent
-    private record Begun(Bytes message, int from) {
-        int left() {
-            return message.length() - from;
-        }
-    }
-
     private final SendQueue queue;
+    private final UnconfirmedMessages unconfirmed;
     private final boolean interleaves;
-    private final Map<Priority, Begun> begun = new EnumMap<>(Priority.class);
+    private final Map<Priority, Rest> begun = new EnumMap<>(Priority.class);
     private boolean isTurnOfBulk;
 
+    /// Whether the peer keeps incomplete messages for the next connection.
+    private boolean peerKeeps;
+
     /// @param interleaves whether the peer accepts other messages between the pieces of one
-    Lanes(SendQueue queue, boolean interleaves) {
+    Lanes(SendQueue queue, UnconfirmedMessages unconfirmed, boolean interleaves) {
         this.queue = queue;
+        this.unconfirmed = unconfirmed;
         this.interleaves = interleaves;
+    }
+
+    /// Continues the messages of earlier connections, each before all others of its lane.
+    void resume(LinkFrame.Kept kept) {
+        peerKeeps = true;
+        unconfirmed.resume(kept.prefixes()).forEach(rest -> begun.put(rest.lane(), rest));
     }
 
     /// @param size the most bytes of messages in a frame
@@ -103,17 +107,22 @@ final class Lanes {
             if (messages.getFirst().length() <= size) {
                 return Optional.of(new LinkFrame.Messages(messages));
             }
-            first = new Begun(messages.getFirst(), 0);
+            // An urgent message describes the present, so the next connection gets a new one.
+            first =
+                    peerKeeps && lane != URGENT
+                            ? unconfirmed.begin(lane, messages.getFirst())
+                            : new Rest(lane, 0, messages.getFirst(), 0);
         }
         var to = first.from() + Math.min(size, first.left());
         var isLast = to == first.message().length();
         if (!isLast) {
-            begun.put(lane, new Begun(first.message(), to));
+            begun.put(lane, first.from(to));
         }
         var piece = first.message().slice(first.from(), to);
+        var offset = first.number() == 0 ? 0 : first.from();
         return Optional.of(
                 interleaves
-                        ? new LinkFrame.Piece(lane, piece, isLast)
+                        ? new LinkFrame.Piece(lane, first.number(), offset, piece, isLast)
                         : new LinkFrame.PlainPiece(piece, isLast));
     }
 
@@ -130,12 +139,12 @@ final class Lanes {
         }
     }
 
-    /// The number of messages of which only the beginning has been sent.
-    int unfinished() {
-        return begun.size();
+    /// The number of begun messages that no later connection can continue.
+    long endingWithConnection() {
+        return begun.values().stream().filter(rest -> rest.number() == 0).count();
     }
 
-    /// The bytes that are left of them.
+    /// The bytes that are left of all begun messages.
     long unfinishedBytes() {
         var bytes = 0L;
         for (var each : begun.values()) {

@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /// A unit of data on a connection between two nodes. The first frame is a [Hello], and is answered
-/// by a [Welcome] or a [Refusal]; everything else goes the way of the hello, except a [Receipt].
+/// by a [Welcome] or a [Refusal]; everything else goes the way of the hello, except a [Receipt] and
+/// [Kept].
 ///
 /// [Piece], [Ping], [Receipt] and [Packed] are the *extended frames*. They are sent only between
 /// nodes whose introductions show that they read them.
@@ -49,6 +50,12 @@ public sealed interface LinkFrame {
 
     /// The lanes by the numbers that are written for them.
     List<Priority> LANES = List.of(Priority.URGENT, Priority.CONSENSUS, Priority.BULK);
+
+    /// Asks for [Kept]. Earlier releases never send this frame, and ignore it; a new kind would end
+    /// their connection.
+    static Known askForKept() {
+        return new Known(List.of());
+    }
 
     /// Identifies the caller, and names the node that it expects.
     ///
@@ -90,7 +97,27 @@ public sealed interface LinkFrame {
 
     /// Like a [PlainPiece], but pieces and messages of other lanes may come between those of one
     /// message.
-    record Piece(Priority lane, Bytes piece, boolean last) implements LinkFrame {}
+    ///
+    /// @param number of a message that a later connection may continue, else 0. Only a peer that
+    ///   has sent [Kept] reads numbers
+    /// @param offset the bytes of a numbered message before this piece, else 0
+    record Piece(Priority lane, long number, int offset, Bytes piece, boolean last)
+            implements LinkFrame {
+        public Piece(Priority lane, Bytes piece, boolean last) {
+            this(lane, 0, 0, piece, last);
+        }
+    }
+
+    /// Answers [#askForKept] with the incomplete messages from earlier connections, at most one of
+    /// each lane.
+    record Kept(List<Prefix> prefixes) implements LinkFrame {
+        public Kept {
+            prefixes = List.copyOf(prefixes);
+        }
+    }
+
+    /// The bytes of a numbered message that its receiver has.
+    record Prefix(long number, int length) {}
 
     /// Asks for a [Receipt].
     ///
@@ -147,11 +174,24 @@ public sealed interface LinkFrame {
                 out.writeBoolean(last);
                 out.refer(piece);
             }
-            case Piece(var lane, var piece, var last) -> {
-                out.writeByte(8);
+            case Piece(var lane, var number, var offset, var piece, var last) -> {
+                out.writeByte(number == 0 ? 8 : 12);
+                if (number != 0) {
+                    out.writeVarint(number);
+                    out.writeVarint(offset);
+                }
                 out.writeByte(LANES.indexOf(lane));
                 out.writeBoolean(last);
                 out.refer(piece);
+            }
+            case Kept(var prefixes) -> {
+                out.writeByte(13);
+                out.writeAll(
+                        prefixes,
+                        prefix -> {
+                            out.writeVarint(prefix.number());
+                            out.writeVarint(prefix.length());
+                        });
             }
             case Ping(var wantsPacked) -> {
                 out.writeByte(9);
@@ -213,19 +253,44 @@ public sealed interface LinkFrame {
             case 5 -> readVersioned(in, () -> new Welcome(readIntroduction(in)));
             case 6 -> new Refusal(readVersion(in), readWhy(in));
             case 7 -> readKnown(in);
-            case 8 -> {
-                var lane = LANES.get((int) in.readVarint(LANES.size() - 1, "a lane"));
-                var last = in.readBoolean();
-                yield new Piece(lane, in.readRaw(in.remaining()), last);
-            }
+            case 8 -> readPiece(in, 0, 0);
             case 9 -> new Ping(in.readBoolean());
             case 10 -> new Receipt(in.readBoolean());
             case 11 -> {
                 var length = (int) in.readVarint(MAX_BYTES, "the length of a frame");
                 yield new Packed(length, in.readRaw(in.remaining()));
             }
-            default -> throw in.malformed(4, "a kind of frame, 1 to 11", Integer.toString(kind));
+            case 12 -> readPiece(in, readNumber(in), readLength(in));
+            case 13 -> readKept(in);
+            default -> throw in.malformed(4, "a kind of frame, 1 to 13", Integer.toString(kind));
         };
+    }
+
+    private static Piece readPiece(ByteReader in, long number, int offset) {
+        var lane = LANES.get((int) in.readVarint(LANES.size() - 1, "a lane"));
+        var last = in.readBoolean();
+        return new Piece(lane, number, offset, in.readRaw(in.remaining()), last);
+    }
+
+    private static Kept readKept(ByteReader in) {
+        var prefixes = new ArrayList<Prefix>();
+        for (var left = in.readVarint(LANES.size(), "a number of lanes"); left > 0; left--) {
+            prefixes.add(new Prefix(readNumber(in), readLength(in)));
+        }
+        return new Kept(prefixes);
+    }
+
+    private static long readNumber(ByteReader in) {
+        var at = in.position();
+        var number = in.readVarint(Long.MAX_VALUE, "the number of a message");
+        if (number == 0) {
+            throw in.malformed(at, "the number of a message, from 1", "0");
+        }
+        return number;
+    }
+
+    private static int readLength(ByteReader in) {
+        return (int) in.readVarint(Integer.MAX_VALUE, "a position in a message");
     }
 
     private static int readVersion(ByteReader in) {

@@ -201,6 +201,7 @@ final class Outbound implements Runnable {
         var beatNanos = self.options().pace().beat().toNanos();
         var hearing = peer.hearing();
         out.say(new LinkFrame.Beat(hearing), 1);
+        out.askForKept();
         var told = tell(out, List.of()); // a new node may know no other node than this one
         var saidAt = System.nanoTime();
         var toldAt = saidAt;

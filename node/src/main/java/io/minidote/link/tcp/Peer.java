@@ -5,7 +5,9 @@ import io.minidote.link.LinkOptions;
 import io.minidote.link.LinkStatus;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
+import io.minidote.link.Priority;
 import io.minidote.link.SendQueue;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,6 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Its monitor is held while a hint is told, so that hints come in order.
 final class Peer {
 
+    /// The begun messages of a peer are dropped after this silence. It is long, because some links
+    /// are up only for moments.
+    private static final long KEEP_NANOS = Duration.ofDays(1).toNanos();
+
     final String name;
     final SendQueue sendQueue;
     final AtomicLong sent = new AtomicLong();
@@ -35,6 +41,8 @@ final class Peer {
     final AtomicLong receivedWireBytes = new AtomicLong();
     final Throughput throughput = new Throughput(System.nanoTime());
     final Reachability reachability;
+    final UnconfirmedMessages unconfirmed = new UnconfirmedMessages(lost);
+    final IncompleteMessages incomplete;
 
     /// A place where a node with its name has answered a hello for another node. It is tried once,
     /// and never stored or passed on.
@@ -99,6 +107,7 @@ final class Peer {
         this.sendQueue = new SendQueue(options.queueBytes());
         this.silenceNanos = options.pace().silence().toNanos();
         this.reachability = new Reachability(name, options.pace().silence());
+        this.incomplete = new IncompleteMessages(options.maxMessage());
         this.receiver = receiver;
     }
 
@@ -177,6 +186,7 @@ final class Peer {
                 inbound.abandon();
             }
             inbound = newest;
+            incomplete.opened(newest, process == introduction.process());
             hasAnswered = true;
 
             reading = false;
@@ -215,6 +225,7 @@ final class Peer {
     }
 
     synchronized void closed(Inbound over) {
+        incomplete.closed(over);
         if (over == inbound) {
             inbound = null;
             hearsUs = false;
@@ -231,6 +242,9 @@ final class Peer {
         throughput.note(System.nanoTime(), sentBytes.get(), hasBacklog);
         synchronized (this) {
             tell();
+            if (unheardNanos() > KEEP_NANOS) {
+                dropBegun();
+            }
         }
         if (connected || isBanned) {
             reachability.reset();
@@ -275,10 +289,22 @@ final class Peer {
         }
         synchronized (this) {
             bansUs = false;
+            dropBegun();
             dropQueued();
             if (inbound != null) {
                 inbound.abandon();
             }
+        }
+    }
+
+    private void dropBegun() {
+        unconfirmed.clear();
+        incomplete.clear();
+    }
+
+    private void tellInterruption() {
+        if (unconfirmed.has(Priority.BULK) || sendQueue.firstLength(Priority.BULK) >= 0) {
+            receiver.interrupted(name);
         }
     }
 
@@ -293,6 +319,8 @@ final class Peer {
     /// The connection to the peer has ended, with unknown loss. The messages that wait are dropped
     /// too: the node sends them again, behind the lost ones.
     void broke() {
+        unconfirmed.broke();
+        tellInterruption();
         lost.addAndGet(sendQueue.clear());
         tellLoss();
     }
@@ -337,6 +365,7 @@ final class Peer {
             wasConnected = true;
             receiver.connected(name);
         } else {
+            tellInterruption();
             // All of it is sent anew once the peer is back; until then it would only take memory.
             dropQueued();
             receiver.disconnected(name);

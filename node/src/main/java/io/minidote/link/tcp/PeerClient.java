@@ -10,6 +10,7 @@ import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,7 +24,8 @@ import org.jgroups.blocks.cs.TcpClient;
 import org.jgroups.logging.NoopLogImpl;
 import org.jspecify.annotations.Nullable;
 
-/// One connection that this node opens. It receives only the answer to our hello, and receipts.
+/// One connection that this node opens. It receives only the answer to our hello, receipts, and the
+/// report of kept messages.
 final class PeerClient extends TcpClient implements TlsSockets.Listener {
 
     private static final int CONNECT_MILLIS = 1_000;
@@ -43,6 +45,8 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
     private volatile @Nullable String certified;
 
     private volatile @Nullable Consumer<LinkFrame.Receipt> receipts;
+
+    private volatile LinkFrame.@Nullable Kept kept;
 
     private volatile AtomicLong receivedBytes = new AtomicLong();
 
@@ -146,6 +150,11 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
         receipts = listener;
     }
 
+    /// The peer's answer to [LinkFrame#askForKept]. An earlier release sends none.
+    Optional<LinkFrame.Kept> kept() {
+        return Optional.ofNullable(kept);
+    }
+
     /// Adds the bytes of all further answers to `counter`.
     void countAnswers(AtomicLong counter) {
         receivedBytes = counter;
@@ -203,6 +212,8 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
             switch (LinkFrame.decode(bytes)) {
                 case Decoded.Value<LinkFrame>(LinkFrame.Receipt receipt) when expecting != null ->
                         expecting.accept(receipt);
+                case Decoded.Value<LinkFrame>(LinkFrame.Kept report) when expecting != null ->
+                        kept = report;
                 case Decoded.Value<LinkFrame>(var frame) -> {
                     if (!answer.complete(frame)) {
                         throw new IOException("expected one answer to our hello");

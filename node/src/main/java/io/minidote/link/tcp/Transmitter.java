@@ -64,6 +64,11 @@ final class Transmitter implements AutoCloseable {
     /// The factor by which compression has shortened the latest long frame.
     private int gain = 1;
 
+    /// Whether it is known which begun messages continue. The first receipt shows that, because it
+    /// follows the peer's report. Only small urgent messages are sent before.
+    private boolean hasResumed;
+
+    private volatile boolean hasReceipt;
     private volatile boolean isAccepted;
     private volatile long unfinishedBytes;
     private Zstd.@Nullable Packer packer;
@@ -73,15 +78,32 @@ final class Transmitter implements AutoCloseable {
         this.peer = peer;
         this.options = options;
         this.isExtended = isExtended;
-        lanes = new Lanes(peer.sendQueue, isExtended);
+        lanes = new Lanes(peer.sendQueue, peer.unconfirmed, isExtended);
         if (isExtended) {
             line.onReceipt(this::received);
+        } else {
+            resume();
         }
+    }
+
+    /// Must precede the first ping.
+    void askForKept() throws Exception {
+        if (isExtended) {
+            say(LinkFrame.askForKept(), 1);
+        }
+    }
+
+    private void resume() {
+        hasResumed = true;
+        line.kept().ifPresentOrElse(lanes::resume, peer.unconfirmed::clear);
     }
 
     private void received(LinkFrame.Receipt receipt) {
         isAccepted = receipt.acceptsPacked();
-        if (window.receipt(System.nanoTime())) {
+        hasReceipt = true;
+        var isAwaited = window.receipt(System.nanoTime());
+        peer.unconfirmed.confirmed(window.confirmed());
+        if (isAwaited) {
             peer.sendQueue.nudge();
         }
     }
@@ -95,8 +117,11 @@ final class Transmitter implements AutoCloseable {
         if (isExtended) {
             pingIfDue(now);
         }
+        if (!hasResumed && hasReceipt) {
+            resume();
+        }
         var early = options.maxRate().isLimited() ? freeAt - now : 0;
-        var room = room(early);
+        var room = hasResumed ? room(early) : Lanes.Room.URGENT_MESSAGES;
         var frame = lanes.next(room, frameSize());
         if (frame.isEmpty()) {
             lanes.await(room, early > 0 ? Math.min(early, nanos) : nanos);
@@ -111,8 +136,12 @@ final class Transmitter implements AutoCloseable {
                 }
                 send(frame.get(), messages.size(), bytes);
             }
-            case LinkFrame.Piece(_, var piece, var last) ->
-                    send(frame.get(), last ? 1 : 0, piece.length());
+            case LinkFrame.Piece(_, var number, _, var piece, var last) -> {
+                send(frame.get(), last ? 1 : 0, piece.length());
+                if (last) {
+                    peer.unconfirmed.ended(number, window.position());
+                }
+            }
             case LinkFrame.PlainPiece(var piece, var last) ->
                     send(frame.get(), last ? 1 : 0, piece.length());
             default -> throw new IllegalStateException("no frame of messages: " + frame.get());
@@ -224,12 +253,14 @@ final class Transmitter implements AutoCloseable {
                 peer.wireBytes.get(),
                 peer.receivedWireBytes.get(),
                 open.map(each -> each.unfinishedBytes).orElse(0L),
-                peer.throughput.bytesPerSecond());
+                peer.throughput.bytesPerSecond(),
+                peer.unconfirmed.bytes() + peer.incomplete.bytes(),
+                peer.unconfirmed.resumedBytes());
     }
 
     @Override
     public void close() throws IOException {
-        peer.lost.addAndGet(lanes.unfinished());
+        peer.lost.addAndGet(lanes.endingWithConnection());
         if (packer != null) {
             packer.close();
         }

@@ -393,6 +393,16 @@ public final class NodeMetrics {
                 "Bytes sent to a member, including protocol overhead, after compression.",
                 MEMBER,
                 ofLinks(node, link -> link.line().wireBytes()));
+        metrics.gauge(
+                "minidote_link_kept_bytes",
+                "Bytes of begun messages to and from a member, which outlast a broken connection.",
+                MEMBER,
+                ofLinks(node, link -> link.line().keptBytes()));
+        metrics.counter(
+                "minidote_link_resumed_bytes",
+                "Bytes of begun messages that were not sent to a member again after a broken connection.",
+                MEMBER,
+                ofLinks(node, link -> link.line().resumedBytes()));
         var bytes = new TreeMap<String, Number>();
         var times = new TreeMap<String, Number>();
         node.backlogs()

@@ -60,6 +60,8 @@ record LineReport(String name, LineStatus line, PeerBacklog backlog) {
         values.put("compressed", line.isCompressed());
         values.put("uncompressed_bytes", line.plainBytes());
         values.put("wire_bytes", line.wireBytes());
+        values.put("kept_bytes", line.keptBytes());
+        values.put("resumed_bytes", line.resumedBytes());
         values.put("backlog_bytes", backlog.bytes());
         backlog.catchUp()
                 .ifPresent(time -> values.put("catch_up_seconds", time.toMillis() / 1000.0));

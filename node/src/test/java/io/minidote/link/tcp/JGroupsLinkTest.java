@@ -213,15 +213,60 @@ class JGroupsLinkTest extends DiscoveryContract {
         }
     }
 
+    /// Release 0.7 reads the extended frames, and ignores the request for kept messages.
+    @Test
+    void aPeerThatReportsNoKeptMessagesGetsPiecesWithoutNumbers() throws Exception {
+        try (var earlier = listen(address("b"))) {
+            var a = start("a", new Recorder(), "b");
+            a.send("b", filled(100_000));
+            try (var caller = earlier.accept()) {
+                read(caller);
+                var out = caller.getOutputStream();
+                out.write(framed(new LinkFrame.Welcome(extended("b"))));
+                var pieces = new ArrayList<LinkFrame.Piece>();
+                while (pieces.isEmpty() || !pieces.getLast().last()) {
+                    switch (read(caller)) {
+                        case LinkFrame.Ping _ -> out.write(framed(new LinkFrame.Receipt(false)));
+                        case LinkFrame.Piece piece -> pieces.add(piece);
+                        default -> {}
+                    }
+                }
+                assertThat(pieces.stream().map(LinkFrame.Piece::number)).containsOnly(0L);
+                assertThat(a.status().peers().get("b").line().keptBytes()).isZero();
+            }
+        }
+    }
+
+    @Test
+    void aNumberedPieceMustContinueItsMessage() throws Exception {
+        var atB = new Recorder();
+        var b = start("b", atB, "a");
+        var hello = framed(new LinkFrame.Hello(extended("a"), "b"));
+        var first = framed(new LinkFrame.Piece(Priority.BULK, 7, 0, Bytes.of("go"), false));
+
+        speakTo("b", hello, first, lastPiece(7, 3));
+        speakTo("b", hello, first, lastPiece(8, 2));
+        speakTo("b", hello, lastPiece(7, 2));
+        speakTo("b", hello, first);
+        speakTo("b", hello, lastPiece(7, 2));
+
+        within(() -> assertThat(b.status().strangers()).isEqualTo(3));
+        within(() -> assertThat(atB.received()).containsExactly(Bytes.of("good")));
+    }
+
+    private static byte[] lastPiece(long number, int offset) {
+        return framed(new LinkFrame.Piece(Priority.BULK, number, offset, Bytes.of("od"), true));
+    }
+
+    private Introduction extended(String name) {
+        return new Introduction(Introduction.extended(1), 0, address(name), "");
+    }
+
     @Test
     void compressedFramesMustBeAgreedAndHaveTheirDeclaredLength() throws Exception {
         var atB = new Recorder();
         var b = start("b", atB, "a");
-        var hello =
-                framed(
-                        new LinkFrame.Hello(
-                                new Introduction(Introduction.extended(1), 0, address("a"), ""),
-                                "b"));
+        var hello = framed(new LinkFrame.Hello(extended("a"), "b"));
         var asks = framed(new LinkFrame.Ping(true));
         var good = new LinkFrame.Messages(List.of(Bytes.of("good"))).encode(0);
         var packed = packed(good);

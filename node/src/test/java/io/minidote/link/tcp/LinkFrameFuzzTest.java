@@ -47,6 +47,7 @@ class LinkFrameFuzzTest extends FuzzTarget {
                     LinkFrame.Messages _,
                     LinkFrame.PlainPiece _,
                     LinkFrame.Piece _,
+                    LinkFrame.Kept _,
                     LinkFrame.Ping _,
                     LinkFrame.Receipt _,
                     LinkFrame.Packed _ -> {}

@@ -59,6 +59,10 @@ class LinkFrameTest {
                                 new LinkFrame.Piece(Priority.URGENT, Bytes.of("piece"), false),
                         "0802017069656365",
                                 new LinkFrame.Piece(Priority.BULK, Bytes.of("piece"), true),
+                        "0c07ac0202007a",
+                                new LinkFrame.Piece(Priority.BULK, 7, 300, Bytes.of("z"), false),
+                        "0700", LinkFrame.askForKept(),
+                        "0d0107ac02", new LinkFrame.Kept(List.of(new LinkFrame.Prefix(7, 300))),
                         "0901", new LinkFrame.Ping(true),
                         "0a00", new LinkFrame.Receipt(false),
                         "0bac027a", new LinkFrame.Packed(300, Bytes.of("z")))
@@ -94,7 +98,7 @@ class LinkFrameTest {
         for (var round = 0; round < 20_000; round++) {
             var bytes = new byte[LinkFrame.ENVELOPE + chance.nextInt(40)];
             chance.nextBytes(bytes);
-            bytes[4] = (byte) (1 + chance.nextInt(12));
+            bytes[4] = (byte) (1 + chance.nextInt(14));
             Seal.put(bytes);
             if (LinkFrame.decode(bytes.clone()) instanceof Decoded.Value<LinkFrame>(var frame)) {
                 assertThat(frame.encode(0)).isEqualTo(bytes);

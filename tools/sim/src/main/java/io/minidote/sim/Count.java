@@ -16,6 +16,7 @@ public enum Count {
     LINK_CUT,
     LINK_STALLED,
     SPEED_DROPPED,
+    MESSAGE_RESUMED,
     LINK_CUT_ONE_WAY,
     REPLICA_CUT_OFF,
     PARTITIONED,

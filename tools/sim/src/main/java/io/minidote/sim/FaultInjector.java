@@ -118,7 +118,7 @@ final class FaultInjector {
 
     /// Lets a state and answers to pulls cross the slow links, too.
     private void joinAndCut() {
-        run.tell(new Event.ConnectionsStand());
+        run.tell(new Event.OnlyLinksFail());
         run.agenda.in(
                 chance.between(1_000_000, 3_000_000),
                 () -> {

@@ -5,7 +5,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /// One direction of a connection with a bandwidth and a queue, as the link over TCP has them. It
-/// keeps the order of bulk data, and lets other messages overtake them.
+/// keeps the order of bulk data, and lets other messages overtake them. A begun message of bulk
+/// data outlasts a break.
 ///
 /// Simulated replicas have small limits and short intervals. So a byte of bulk data stands for
 /// [#BYTES] real ones, and a real second takes [#SECOND_MICROS].
@@ -19,12 +20,16 @@ final class Line {
     private static final long CAPACITY = 4 << 20;
 
     private static final class Queued {
-        long left;
+        final long bytes;
         final Runnable arrive;
+        final Runnable drop;
+        long left;
 
-        Queued(long bytes, Runnable arrive) {
-            left = bytes;
+        Queued(long bytes, Runnable arrive, Runnable drop) {
+            this.bytes = bytes;
             this.arrive = arrive;
+            this.drop = drop;
+            left = bytes;
         }
     }
 
@@ -35,6 +40,10 @@ final class Line {
     private final Deque<Queued> urgent = new ArrayDeque<>();
     private final Deque<Queued> bulk = new ArrayDeque<>();
     private long bulkBytes;
+
+    /// The time at which the latest piece of bulk data arrives.
+    private long bulkArrival = -1;
+
     private boolean isBusy;
     private boolean hasRefused;
 
@@ -55,13 +64,13 @@ final class Line {
     }
 
     /// @return false if the queue has no room
-    boolean offer(PeerMessage message, int length, Runnable arrive) {
+    boolean offer(PeerMessage message, int length, Runnable arrive, Runnable drop) {
         var bytes = hasData(message) ? (long) length * BYTES : length;
         if (!isBulk(message)) {
-            urgent.add(new Queued(bytes, arrive));
+            urgent.add(new Queued(bytes, arrive, drop));
         } else if (bulkBytes + bytes <= CAPACITY) {
             bulkBytes += bytes;
-            bulk.add(new Queued(bytes, arrive));
+            bulk.add(new Queued(bytes, arrive, drop));
         } else {
             hasRefused = true;
             return false;
@@ -70,6 +79,24 @@ final class Line {
             sendPiece();
         }
         return true;
+    }
+
+    /// Ends the connection, and drops all messages but a begun one. The next one opens later.
+    ///
+    /// @return whether there was a backlog of bulk data
+    boolean breakFor(long micros) {
+        stalledUntil = Math.max(stalledUntil, run.agenda.micros() + micros);
+        var hadBacklog = !bulk.isEmpty() || bulkArrival >= run.agenda.micros();
+        urgent.forEach(message -> message.drop.run());
+        urgent.clear();
+        while (!bulk.isEmpty() && bulk.getLast().left == bulk.getLast().bytes) {
+            bulkBytes -= bulk.getLast().left;
+            bulk.removeLast().drop.run();
+        }
+        if (!bulk.isEmpty()) {
+            run.tally.add(Count.MESSAGE_RESUMED);
+        }
+        return hadBacklog;
     }
 
     private static boolean hasData(PeerMessage message) {
@@ -105,6 +132,7 @@ final class Line {
         first.left -= bytes;
         bulkBytes -= lane == bulk ? bytes : 0;
         var micros = (long) (bytes * 8 / speed * SECOND_MICROS / 1e6);
+        bulkArrival = lane == bulk ? run.agenda.micros() + micros + delayMicros : bulkArrival;
         run.agenda.in(micros + delayMicros, first.left == 0 ? lane.remove().arrive : onPiece);
         run.agenda.in(micros, this::sendPiece);
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
-/// The [Line]s between distant sites, and their faults: a speed that drops and returns, and a
-/// connection that stalls without closing.
+/// The [Line]s between distant sites, and their faults: a speed that drops and returns, a
+/// connection that stalls without closing, and connections that break again and again.
 final class SlowLinks {
 
     /// In Mbit/s, ascending.
@@ -43,6 +43,9 @@ final class SlowLinks {
         if (chance.percent(70)) {
             disturbLater();
         }
+        if (chance.percent(50)) {
+            breakLater(chance.between(3, 13) * Line.SECOND_MICROS);
+        }
     }
 
     /// @param arrive runs when the whole message has arrived
@@ -52,7 +55,8 @@ final class SlowLinks {
                     run.tell(new Event.Dequeued(to, envelope));
                     arrive.run();
                 };
-        if (line(from, to).offer(envelope.message(), length, passed)) {
+        Runnable dropped = () -> run.tell(new Event.Dropped(to, envelope));
+        if (line(from, to).offer(envelope.message(), length, passed, dropped)) {
             run.tally.add(Count.MESSAGE_QUEUED);
             run.tell(new Event.Queued(to, envelope));
         } else {
@@ -100,6 +104,33 @@ final class SlowLinks {
             var before = line.speed;
             line.speed = SPEEDS.getFirst();
             run.agenda.in(micros, () -> line.speed = Math.max(line.speed, before));
+        }
+    }
+
+    /// At the lowest speed, the briefest connections carry no whole message of the largest size.
+    private void breakLater(long periodMicros) {
+        run.agenda.in(
+                periodMicros,
+                () -> {
+                    if (!isCalm) {
+                        lines.keySet().stream().findFirst().ifPresent(this::breakBothWays);
+                        breakLater(periodMicros);
+                    }
+                });
+    }
+
+    private void breakBothWays(List<String> pair) {
+        var micros = chance.between(Line.SECOND_MICROS / 10, Line.SECOND_MICROS);
+        run.tell(new Event.Stalled());
+        for (var ends : List.of(pair, pair.reversed())) {
+            var from = ends.getFirst();
+            var to = ends.getLast();
+            if (line(from, to).breakFor(micros)) {
+                hint.accept(from, new Input.Interrupted(to));
+            }
+            hint.accept(from, new Input.Lost(to));
+            hint.accept(from, new Input.Disconnected(to));
+            run.agenda.in(micros, () -> hint.accept(from, new Input.Connected(to)));
         }
     }
 

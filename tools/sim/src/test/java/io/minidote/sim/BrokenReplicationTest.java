@@ -126,6 +126,23 @@ class BrokenReplicationTest {
                                 }));
     }
 
+    /// The replica takes a broken connection for the end of a message that the link continues.
+    @Test
+    void aBegunMessageIsSentAgain() {
+        checker("nothing sent twice")
+                .in(seed -> SimulationOptions.of(Setup.SLOW_FROM + 2 * seed))
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    @Override
+                                    Input input(Input input) {
+                                        return input instanceof Input.Interrupted(var peer)
+                                                ? new Input.Lost(peer)
+                                                : input;
+                                    }
+                                }));
+    }
+
     /// As in the first releases, a timeout counts as a loss: each probe seems to return at once.
     @Test
     void lateDataAreSentAgain() {

@@ -100,8 +100,8 @@ public sealed interface Event {
     /// A replica that starts found a frame in its log.
     record Replayed(ReplicaId at, Frame frame) implements Event {}
 
-    /// The links of this run are slow, but no connection ends and no node crashes.
-    record ConnectionsStand() implements Event {}
+    /// The links of this run are slow and may break, but no node crashes.
+    record OnlyLinksFail() implements Event {}
 
     /// A batch was divided, and has the clock of a later part with only refusals. Its answer
     /// follows.
@@ -118,6 +118,9 @@ public sealed interface Event {
 
     /// It has reached the end of that link.
     record Dequeued(String to, Envelope envelope) implements Event {}
+
+    /// A broken connection has taken it out of that queue.
+    record Dropped(String to, Envelope envelope) implements Event {}
 
     /// A link carries nothing for a while.
     record Stalled() implements Event {}

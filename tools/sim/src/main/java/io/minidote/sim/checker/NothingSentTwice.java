@@ -16,9 +16,9 @@ import java.util.TreeSet;
 
 /// A slow link carries each byte once.
 ///
-/// Looked at, in runs whose connections stand: no transaction or chunk enters a queue that still
-/// has a copy of it, unless that copy is behind a gap. And few bytes arrive at a replica that has
-/// applied them, from whichever peer: only a silent origin justifies a request to another replica.
+/// Looked at, in runs without crashes: no transaction or chunk enters a queue that still has a copy
+/// of it, unless that copy is behind a gap. And few bytes arrive at a replica that has applied
+/// them, from whichever peer: only a silent origin justifies a request to another replica.
 final class NothingSentTwice extends Checker {
 
     /// The repeated bytes of transactions that a stall or a cut may cause: a window to each of two
@@ -51,7 +51,7 @@ final class NothingSentTwice extends Checker {
 
     @Override
     public void on(Event event) {
-        isOn |= event instanceof Event.ConnectionsStand;
+        isOn |= event instanceof Event.OnlyLinksFail;
         if (!isOn) {
             return;
         }
@@ -83,6 +83,8 @@ final class NothingSentTwice extends Checker {
                     repeated += appliedAt(to).contains(frame.first()) ? frame.bytes().length() : 0;
                 }
             }
+            case Event.Dropped(var to, var envelope) ->
+                    copies(to, envelope).forEach(copy -> placesOf(copy).remove(copy.place()));
             case Event.Appended(var at, var tagged) -> appliedAt(at.name()).add(tagged.first());
             case Event.Stalled() -> silences++;
             case Event.Ended _ ->
