@@ -62,6 +62,8 @@ public enum Capability {
 
     /// The answer to a probe names the transactions that have arrived.
     TAKEN_EVENTS(7),
+    /// Fold marks of retired replicas.
+    FOLDS(7),
     /// A member tells a peer which floor it has counted for it.
     RETURNED_FLOORS(7);
 

@@ -144,6 +144,13 @@ public final class CausalBroadcast<P> {
         return new TreeMap<>(heads);
     }
 
+    /// Drops the clock in the head of a retired origin. No frame builds on it any more.
+    public void dropDependencies(ReplicaId origin) {
+        heads.computeIfPresent(
+                origin, (_, head) -> new Head(head.counter(), VectorClock.EMPTY, head.time()));
+        tails.computeIfPresent(origin, (_, _) -> head(origin));
+    }
+
     /// Everything taken in here, delivered or waiting.
     public VectorClock taken() {
         var taken = delivered;

@@ -99,6 +99,11 @@ public final class HashChains {
         });
     }
 
+    /// Drops the chain of an origin that has no further frames.
+    public void remove(ReplicaId origin) {
+        origins.remove(origin);
+    }
+
     /// The marks that `clock` does not cover.
     public NavigableMap<ReplicaId, Chain> after(VectorClock clock) {
         var chains = new TreeMap<ReplicaId, Chain>();

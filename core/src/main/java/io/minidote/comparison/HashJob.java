@@ -1,5 +1,6 @@
 package io.minidote.comparison;
 
+import io.minidote.membership.Folds;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.broadcast.ComparisonMessage.Answer;
@@ -35,6 +36,7 @@ public final class HashJob {
     private final ReplicaId coordinator;
     private final Ask ask;
     private final View view;
+    private final Folds folds;
     private final Iterable<KeyName> changed;
     private final Optional<Set<KeyName>> only;
     private final Predicate<KeyName> isTransient;
@@ -48,12 +50,14 @@ public final class HashJob {
     /// The key whose value is being read.
     private @Nullable KeyName reading;
 
+    /// @param folds has all marks in the highest clock of the request, which `view` may lack
     /// @param only the keys to compare, if not all of the range
     /// @param isTransient accepts the keys that change without an effect
     HashJob(
             ReplicaId coordinator,
             Ask ask,
             View view,
+            Folds folds,
             Iterable<KeyName> changed,
             Optional<Set<KeyName>> only,
             Predicate<KeyName> isTransient,
@@ -61,6 +65,7 @@ public final class HashJob {
         this.coordinator = coordinator;
         this.ask = ask;
         this.view = view;
+        this.folds = folds;
         this.changed = changed;
         this.only = only;
         this.isTransient = isTransient;
@@ -92,7 +97,7 @@ public final class HashJob {
     /// @param betweenSteps may let the thread rest, also inside a large value
     public Result run(Runnable betweenSteps) {
         // Members drop metadata at different times. All of it that they could drop is left out.
-        var hasher = new Digest.Hasher(ask.high(), ask.high(), betweenSteps);
+        var hasher = new Digest.Hasher(ask.high(), ask.high(), folds, betweenSteps);
         for (var name : changed) {
             if (isAsked(name) && (only.isEmpty() || only.get().contains(name))) {
                 skipped.add(name);

@@ -1,5 +1,6 @@
 package io.minidote.comparison;
 
+import io.minidote.membership.Folds;
 import io.minidote.broadcast.ComparisonMessage;
 import io.minidote.broadcast.ComparisonMessage.Ask;
 import io.minidote.broadcast.ComparisonMessage.Held;
@@ -218,6 +219,7 @@ public final class Respondent {
                             coordinator,
                             ask,
                             view,
+                            Folds.of(published.objects().get(Folds.KEY)),
                             changed.get(),
                             holding.only,
                             isTransient,

@@ -68,6 +68,7 @@ public final class Replica {
     private final ComparisonHandler comparisonHandler;
     private final LeaveHandler leaveHandler;
     private final RemovalHandler removalHandler;
+    private final FoldHandler foldHandler;
     private final ReissueHandler reissueHandler;
     private final FaultHandler faultHandler;
     private final PeerReports peerReports;
@@ -117,6 +118,7 @@ public final class Replica {
         peerReports =
                 new PeerReports(
                         context, writer, clientRequests, removalHandler, faultHandler.accusations);
+        foldHandler = new FoldHandler(context, writer);
         promptReports = new PromptReports(context, peerReports);
         upgradeHandler = new UpgradeHandler(context, writer);
         joinHandler = new JoinHandler(context, writer, removalHandler, peerReports, upgradeHandler);
@@ -328,6 +330,7 @@ public final class Replica {
         faultHandler.expulsions.step();
         lender.step(writer);
         removalHandler.step();
+        foldHandler.step();
         joinHandler.stepIfDue();
         upgradeHandler.announce();
         upgradeHandler.announceSite();
@@ -767,8 +770,8 @@ public final class Replica {
                 failover.progress(),
                 membership,
                 context.state.upgrade(),
-                context.removalDecision.members(
-                        membership, context.delivered(), context.stability::counted),
+                foldHandler.inOrder(context.removalDecision.members(
+                        membership, context.delivered(), context.stability::counted)),
                 context.delivered(),
                 context.published().clock(),
                 context.stability.stable(),

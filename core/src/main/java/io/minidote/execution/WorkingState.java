@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.membership.Folds;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -68,11 +69,12 @@ public final class WorkingState implements BaseState {
     private RememberedReplies answers;
     private final DedupWindow window;
     private final Release release;
+    private long merges;
 
     /// Computed when it is needed; emptied when members or their announcements change.
     private Optional<Announced> announced = Optional.empty();
 
-    private record Announced(Upgrade upgrade, int level, StrongKeys strong, Move move) {}
+    private record Announced(Upgrade upgrade, int level, StrongKeys strong, Move move, Folds folds) {}
 
     public WorkingState(View view, DedupWindow window, Release release) {
         this(view, window, release, Optional.empty());
@@ -199,6 +201,15 @@ public final class WorkingState implements BaseState {
         return announced().move();
     }
 
+    public Folds folds() {
+        return announced().folds();
+    }
+
+    /// The number of states that were merged into this one.
+    public long merges() {
+        return merges;
+    }
+
     @Override
     public boolean isFilling() {
         return move().isFilling();
@@ -213,7 +224,7 @@ public final class WorkingState implements BaseState {
                                     upgrade,
                                     release.writes(upgrade),
                                     StrongKeys.of(get(StrongKeys.KEY)),
-                                    Move.of(get(Move.KEY))));
+                                    Move.of(get(Move.KEY)), Folds.of(get(Folds.KEY))));
         }
         return announced.get();
     }
@@ -543,6 +554,7 @@ public final class WorkingState implements BaseState {
         stabilizer = result.stabilizer;
         expiryIndex = result.expiryIndex;
         answers = together;
+        merges++;
         membership = membership.merge(theirs.membership());
         announced = Optional.empty();
         return OptionalLong.empty();

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 /// The state of a replica, for operators and programs.
 ///
 /// @param upgrade the progress of the upgrade to this release
-/// @param members all current and former members
+/// @param members all members, and then the retired replicas, the latest last
 /// @param delivered the clock of all applied transactions, persisted or not
 /// @param persisted the clock of the published view
 /// @param sources for each other origin, the peer from which this replica expects its updates. An

@@ -1,5 +1,7 @@
 package io.minidote.state;
 
+import io.minidote.membership.Upgrade;
+import io.minidote.membership.Folds;
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
 import io.minidote.clock.CausalWriter;
@@ -28,8 +30,9 @@ public final class Digest {
     /// @param stable the join of the stable clocks of the compared replicas
     public static SortedMap<Bytes, String> of(View view, VectorClock stable) {
         var digests = new TreeMap<Bytes, String>();
+        var folds = Folds.of(view.objects().get(Folds.KEY));
         for (var bucket : view.objects().buckets()) {
-            var sum = new Hasher(view.clock(), stable, () -> {});
+            var sum = new Hasher(view.clock(), stable, folds, () -> {});
             for (var object : view.objects().entries(bucket)) {
                 sum.add(object);
             }
@@ -54,11 +57,16 @@ public final class Digest {
         private final VectorClock stable;
         private final Set<ReplicaId> origins;
 
+        /// The keys that go with retired replicas. One replica may have dropped them before another.
+        private final Set<Bytes> ofRetired = new TreeSet<>();
+
+        /// @param folds has at least the marks in `clock`
         /// @param betweenSteps runs after each object, and after about each KiB of a large one
-        public Hasher(VectorClock clock, VectorClock stable, Runnable betweenSteps) {
+        public Hasher(VectorClock clock, VectorClock stable, Folds folds, Runnable betweenSteps) {
             this.clock = clock;
             this.stable = stable;
             origins = new TreeSet<>(clock.replicas());
+            folds.within(clock).forEach(retired -> ofRetired.addAll(Folds.keysOf(retired)));
             out.drainInto(bytes -> {
                 sha.update(bytes);
                 betweenSteps.run();
@@ -73,6 +81,9 @@ public final class Digest {
         }
 
         private <S extends Crdt<S, O, E>, O, E> void add(Objects.Entry<S, O, E> object) {
+            if (Upgrade.isAnnouncement(object.key()) && ofRetired.contains(object.key().key())) {
+                return;
+            }
             var type = object.key().type();
             sha.reset();
             out.truncate(0, 0);

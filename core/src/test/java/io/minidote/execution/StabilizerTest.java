@@ -2,6 +2,7 @@ package io.minidote.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.membership.Folds;
 import com.sun.management.ThreadMXBean;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
@@ -189,6 +190,7 @@ class StabilizerTest {
                 new Digest.Hasher(
                         clock,
                         clock,
+                        Folds.NONE,
                         () -> {
                             var now = threads.getCurrentThreadAllocatedBytes();
                             allocated[1] = Math.max(allocated[1], now - allocated[0]);

@@ -8,6 +8,7 @@ import static io.minidote.node.Nodes.told;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.stream.IntStream;
 import io.minidote.base.Bytes;
 import io.minidote.codec.ClockText;
 import io.minidote.crdt.AddWinsSet;
@@ -168,6 +169,29 @@ class MembersGoTest {
             told(restored, "found");
             Nodes.awaitServing(restored);
             assertThat(elements(restored)).containsExactlyInAnyOrder("from a", "from b");
+        }
+    }
+
+    @Test
+    void theStatusCountsRetiredReplicasAndShowsTen() throws IOException {
+        var names = IntStream.range(10, 22).mapToObj(i -> "n" + i).toArray(String[]::new);
+        var others = List.of(names).subList(1, names.length);
+        try (var nodes = new Nodes(folder, names).openAll()) {
+            var first = nodes.get(names[0]);
+            await().atMost(LONG).until(() -> first.view().membership().members().size() == 12);
+            others.forEach(nodes::close);
+            for (var name : others) {
+                await().atMost(LONG)
+                        .until(() ->
+                                ask(first, "forget", name, "--force")
+                                        instanceof Administration.Answer.Told);
+            }
+            await().atMost(LONG).until(() -> status(first).get("retired_replicas").asInt() == 11);
+
+            assertThat(status(first).get("members").findValuesAsString("state"))
+                    .containsOnly("member", "retired")
+                    .hasSize(1 + 10);
+            assertThat(told(first, "status")).containsPattern("\nretired +11 ");
         }
     }
 

@@ -311,7 +311,6 @@ public final class NodeMetrics {
 
     private static void links(NodeStatistics node, MetricSink metrics) {
         var up = ofLinks(node, link -> link.connected() ? 1 : 0);
-        up.keySet().removeIf(node::hasDeparted);
         metrics.gauge(
                 "minidote_link_up",
                 "1 while the link to a member works in both directions, else 0.",
@@ -430,6 +429,7 @@ public final class NodeMetrics {
                         link.peers()
                                 .forEach((name, peer) ->
                                         values.put(name, value.applyAsDouble(peer))));
+        values.keySet().removeIf(node::hasDeparted);
         return values;
     }
 

@@ -34,6 +34,9 @@ public record MembersReport(
 
     private static final String JOINING = "joining";
 
+    /// The maximum number of rows for retired replicas and departed nodes together.
+    private static final int MOST_FORMER = 10;
+
     /// A replica, or a node of which no replica is known.
     ///
     /// @param state its state in the cluster, in one word
@@ -50,12 +53,17 @@ public record MembersReport(
             Optional<LagTracker.Lag> lag,
             Optional<LinkStatus.Peer> link) {}
 
-    /// All current and former members, replicas that are about to join, and then the nodes not
-    /// heard of yet.
+    /// All members, the latest retired replicas, replicas that are about to join, and then the
+    /// nodes not heard of yet.
     List<Other> others() {
         var others = new ArrayList<Other>();
         var members = new TreeMap<ReplicaId, Member>();
-        replica.members().forEach(member -> members.put(member.replica(), member));
+        var former = 0;
+        for (var member : replica.members().reversed()) {
+            if (member.standing() != Standing.RETIRED || former++ < MOST_FORMER) {
+                members.put(member.replica(), member);
+            }
+        }
         var ids = new TreeSet<>(members.keySet());
         ids.add(replica.self());
         replica.peers().forEach(peer -> ids.add(peer.replica()));
@@ -83,13 +91,13 @@ public record MembersReport(
                             Optional.ofNullable(lags.get(id)),
                             known.isPresent() || isAwaited ? link(id.name()) : Optional.empty()));
         }
-        link.ifPresent(here ->
-                here.peers()
-                        .forEach((name, counts) -> {
-                            if (!listed.contains(name)) {
-                                others.add(unheard(name, counts));
-                            }
-                        }));
+        for (var peer : link.map(LinkStatus::peers).orElseGet(TreeMap::new).entrySet()) {
+            var name = peer.getKey();
+            var isGone = !peer.getValue().connected() && Departure.of(replica, name).isPresent();
+            if (!listed.contains(name) && (!isGone || former++ < MOST_FORMER)) {
+                others.add(unheard(name, peer.getValue()));
+            }
+        }
         return others;
     }
 

@@ -311,6 +311,7 @@ public record StatusReport(
         values.put("version", Build.current().version());
         values.put("commit", Build.current().commit());
         values.put("members", cluster().members());
+        values.put("retired_replicas", replica.membership().retired().size());
         values.putAll(sites.values());
         values.put("upgrade", new UpgradeReport(replica.upgrade()).values());
         values.put("copies", new CopiesReport(replica.copies()).values());
@@ -347,6 +348,7 @@ public record StatusReport(
         var values = new LinkedHashMap<String, Object>();
         values.put("cluster", identity().get("cluster"));
         values.put("members", cluster().members());
+        values.put("retired_replicas", replica.membership().retired().size());
         return ReportJson.write(values);
     }
 

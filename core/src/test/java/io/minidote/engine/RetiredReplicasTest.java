@@ -1,0 +1,136 @@
+package io.minidote.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.engine.Cluster.Machine;
+import io.minidote.membership.Folds;
+import io.minidote.membership.Member;
+import io.minidote.membership.Release;
+import io.minidote.membership.Upgrade;
+import io.minidote.replica.Input;
+import io.minidote.state.Digest;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/// Retired replicas leave next to nothing behind.
+class RetiredReplicasTest extends RemovalScenario {
+
+    private static final int RETIRED = 60;
+    private static final int FIRST = 100;
+
+    private static Cluster announcing(Release release) {
+        var cluster = new Cluster("a", "b", "c");
+        run(cluster, release, "a", "b", "c");
+        return cluster;
+    }
+
+    private static void run(Cluster cluster, Release release, String... names) {
+        for (var name : names) {
+            cluster.releases.put(name, release);
+            cluster.machine(name).restart();
+        }
+        cluster.settle();
+    }
+
+    /// The node c writes, loses its disk, and joins again.
+    private static void replace(Cluster cluster, long incarnation) {
+        var old = cluster.machine("c");
+        old.update(increment(1));
+        cluster.deliverAll();
+        cluster.wipe("c", incarnation);
+        for (var i = 0; !membership(cluster.machine("c")).retired().containsKey(old.id); i++) {
+            assertThat(i).isLessThan(100);
+            cluster.pass(1_000);
+        }
+    }
+
+    private static long idleBytesPerSecond(Cluster cluster) {
+        var bytes = new long[1];
+        cluster.fate =
+                message -> {
+                    if (message.from().equals("a") && message.to().equals("b")) {
+                        bytes[0] += message.bytes().length();
+                    }
+                    return List.of(message);
+                };
+        cluster.settle();
+        return bytes[0] / 10;
+    }
+
+    private static Folds folds(Machine machine) {
+        return Folds.of(machine.view.objects().get(Folds.KEY));
+    }
+
+    private static int reservedKeys(Machine machine) {
+        return machine.view.objects().keys(Upgrade.BUCKET).size();
+    }
+
+    @Test
+    void sixtyAddNothingToAnIdleLinkAndLittleToASnapshot() {
+        var cluster = announcing(Release.ANNOUNCED);
+        var a = cluster.machine("a");
+        replace(cluster, FIRST);
+        cluster.settle();
+        var idle = idleBytesPerSecond(cluster);
+        var reserved = reservedKeys(a);
+
+        LongStream.range(1, RETIRED).forEach(i -> replace(cluster, FIRST + i));
+        cluster.settle();
+        cluster.machine("b").prune();
+        cluster.machine("a").restart();
+        cluster.settle();
+
+        assertThat(idleBytesPerSecond(cluster)).isLessThanOrEqualTo(idle + 10);
+        for (var machine : cluster.machines.values()) {
+            var retired = membership(machine).retired().keySet();
+            machine.step(new Input.Capture());
+            assertThat(retired).hasSize(RETIRED);
+            assertThat(machine.value(COUNTER)).isEqualTo((long) RETIRED);
+            assertThat(reservedKeys(machine)).isEqualTo(reserved);
+            assertThat(machine.saved.chains().keySet()).hasSize(3);
+            assertThat(retired)
+                    .allMatch(each ->
+                            machine.saved.heads().get(each).after().equals(VectorClock.EMPTY));
+            assertThat(status(machine).members().reversed())
+                    .map(Member::replica)
+                    .startsWith(
+                            new ReplicaId("c", FIRST + RETIRED - 2),
+                            new ReplicaId("c", FIRST + RETIRED - 3));
+        }
+    }
+
+    @Test
+    void noMarkIsIssuedWhileAMemberRunsTheEarlierRelease() {
+        var cluster = announcing(Release.LEVEL_SIX);
+        run(cluster, Release.ANNOUNCED, "a", "c");
+        replace(cluster, FIRST);
+        cluster.settle();
+        assertThat(folds(cluster.machine("a")).marks()).isEmpty();
+
+        run(cluster, Release.ANNOUNCED, "b");
+
+        assertThat(folds(cluster.machine("a")).marks()).map(Folds.Mark::retired).containsOnly(C);
+    }
+
+    @Test
+    void digestsAreEqualBeforeAndAfterAStableMark() {
+        var cluster = announcing(Release.ANNOUNCED);
+        var a = cluster.machine("a");
+        replace(cluster, FIRST);
+        cluster.settle();
+
+        var after = a.view;
+        var before =
+                a.published.stream()
+                        .filter(view -> view.clock().equals(after.clock()))
+                        .findFirst()
+                        .orElseThrow();
+
+        assertThat(before.objects().get(Upgrade.key(C)).exists()).isTrue();
+        assertThat(after.objects().get(Upgrade.key(C)).exists()).isFalse();
+        assertThat(Digest.of(before, after.stable())).isEqualTo(Digest.of(after, after.stable()));
+    }
+}
