@@ -61,7 +61,9 @@ final class FoldHandler {
     private void issue() {
         var due =
                 Capability.FOLDS.isIn(context.state.level())
-                        ? context.state.folds().due(context.membership(), context.stability.stable())
+                        ? context.state
+                                .folds()
+                                .due(context.membership(), context.stability.stable())
                         : List.<ReplicaId>of();
         if (due.isEmpty()
                 || !context.lifecycle.isActive()

@@ -770,8 +770,9 @@ public final class Replica {
                 failover.progress(),
                 membership,
                 context.state.upgrade(),
-                foldHandler.inOrder(context.removalDecision.members(
-                        membership, context.delivered(), context.stability::counted)),
+                foldHandler.inOrder(
+                        context.removalDecision.members(
+                                membership, context.delivered(), context.stability::counted)),
                 context.delivered(),
                 context.published().clock(),
                 context.stability.stable(),

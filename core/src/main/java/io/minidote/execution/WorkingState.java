@@ -74,7 +74,8 @@ public final class WorkingState implements BaseState {
     /// Computed when it is needed; emptied when members or their announcements change.
     private Optional<Announced> announced = Optional.empty();
 
-    private record Announced(Upgrade upgrade, int level, StrongKeys strong, Move move, Folds folds) {}
+    private record Announced(
+            Upgrade upgrade, int level, StrongKeys strong, Move move, Folds folds) {}
 
     public WorkingState(View view, DedupWindow window, Release release) {
         this(view, window, release, Optional.empty());
@@ -224,7 +225,8 @@ public final class WorkingState implements BaseState {
                                     upgrade,
                                     release.writes(upgrade),
                                     StrongKeys.of(get(StrongKeys.KEY)),
-                                    Move.of(get(Move.KEY)), Folds.of(get(Folds.KEY))));
+                                    Move.of(get(Move.KEY)),
+                                    Folds.of(get(Folds.KEY))));
         }
         return announced.get();
     }

@@ -57,7 +57,8 @@ public final class Digest {
         private final VectorClock stable;
         private final Set<ReplicaId> origins;
 
-        /// The keys that go with retired replicas. One replica may have dropped them before another.
+        /// The keys that go with retired replicas. One replica may have dropped them before
+        /// another.
         private final Set<Bytes> ofRetired = new TreeSet<>();
 
         /// @param folds has at least the marks in `clock`

@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.membership.Upgrade;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
@@ -123,7 +124,7 @@ abstract class RemovalScenario {
                     head = Head.of(tagged);
                     var whole = parts.next(tagged);
                     if (frame.first().counter() > cut) {
-                        unshared.add(whole);
+                        unshared.add(whole.with(whole.payload().only(it -> !Upgrade.isAnnouncement(it.key()))));
                     }
                 }
                 case Decoded.Malformed<Tagged<Transaction>> malformed ->
