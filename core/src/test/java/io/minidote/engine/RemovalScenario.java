@@ -124,7 +124,10 @@ abstract class RemovalScenario {
                     head = Head.of(tagged);
                     var whole = parts.next(tagged);
                     if (frame.first().counter() > cut) {
-                        unshared.add(whole.with(whole.payload().only(it -> !Upgrade.isAnnouncement(it.key()))));
+                        unshared.add(
+                                whole.with(
+                                        whole.payload()
+                                                .only(it -> !Upgrade.isAnnouncement(it.key()))));
                     }
                 }
                 case Decoded.Malformed<Tagged<Transaction>> malformed ->
