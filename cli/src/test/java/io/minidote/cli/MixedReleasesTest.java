@@ -133,7 +133,9 @@ class MixedReleasesTest {
     @ParameterizedTest
     @MethodSource
     void laterReleaseIsUpgradedAndItsStrongKeysStayStrong(Released release) throws Exception {
-        if (release == Released.LAST) {
+        var hasSites = release.compareTo(Released.SIXTH) >= 0;
+        var hasRoutes = release.compareTo(Released.SEVENTH) >= 0;
+        if (hasSites) {
             sites = List.of("x", "x", "y");
         }
         start(release, "--http-port=off", "--script-timeout=60s");
@@ -157,17 +159,23 @@ class MixedReleasesTest {
         statesAreEqual();
         earlierNodeJoinsWithAnEmptyDisk(release);
         assertThat(upgradeStatus(0)).contains("\"complete\":false");
-        awaitEntriesOfTheLastNode(2);
+        awaitEntriesOfTheLastNode(hasRoutes ? 1 : 2);
         upgrade(LAST);
         awaitNewFormats();
-        awaitEntriesOfTheLastNode(release == Released.LAST ? 1 : 2);
+        awaitEntriesOfTheLastNode(hasSites ? 1 : 2);
         everyNodeSeesWhatEachWrites();
         eachNodeDrawsTheNextNumber();
         noWriteIsLost();
     }
 
     static List<Released> laterReleaseIsUpgradedAndItsStrongKeysStayStrong() {
-        return Cases.first(1, Released.SIXTH, Released.FIFTH, Released.FOURTH, Released.THIRD);
+        return Cases.first(
+                1,
+                Released.SEVENTH,
+                Released.SIXTH,
+                Released.FIFTH,
+                Released.FOURTH,
+                Released.THIRD);
     }
 
     /// The first node returns to the release. That reads today's snapshot, the log behind it and

@@ -68,6 +68,6 @@ class MixedShardsTest {
     }
 
     static List<Released> eachSearchesAndEditsTheOther() {
-        return Cases.first(1, Released.SIXTH, Released.FIFTH);
+        return Cases.first(1, Released.SEVENTH, Released.SIXTH, Released.FIFTH);
     }
 }

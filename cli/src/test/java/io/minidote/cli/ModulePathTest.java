@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.local.FreePorts;
+import io.minidote.programs.Child;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -10,11 +11,11 @@ import java.io.StringWriter;
 import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -44,7 +45,26 @@ class ModulePathTest {
         assertThat(compile(Files.readString(release.sample("Shop.java"))))
                 .as("%s", output)
                 .isZero();
-        var path = Stream.concat(Stream.of(folder.resolve("classes")), libraries().stream());
+        var path = new ArrayList<>(libraries());
+        path.add(folder.resolve("classes"));
+        var expected = release.lines("Shop.expected");
+        if (release.shopExits()) {
+            // The output of a process includes its log.
+            assertThat(Child.java("-p", joined(path), "-m", "shop/shop.Shop").expect(0).lines())
+                    .containsSubsequence(expected);
+        } else {
+            assertThat(run(path)).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void internalPackagesAreHidden() throws IOException {
+        assertThat(compile("public class Shop { io.minidote.engine.Replica replica; }"))
+                .isNotZero();
+        assertThat(output.toString()).contains("package io.minidote.engine is not visible");
+    }
+
+    private List<String> run(List<Path> path) throws Exception {
         var boot = ModuleLayer.boot();
         var modules =
                 boot.configuration()
@@ -58,14 +78,11 @@ class ModulePathTest {
                 .loadClass("shop.Shop")
                 .getMethod("run", PrintWriter.class, Path.class, int.class)
                 .invoke(null, new PrintWriter(printed), folder, FreePorts.find(1).getFirst());
-        assertThat(printed.toString().lines()).isEqualTo(release.lines("Shop.expected"));
+        return printed.toString().lines().toList();
     }
 
-    @Test
-    void internalPackagesAreHidden() throws IOException {
-        assertThat(compile("public class Shop { io.minidote.engine.Replica replica; }"))
-                .isNotZero();
-        assertThat(output.toString()).contains("package io.minidote.engine is not visible");
+    private static String joined(List<Path> path) {
+        return path.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator));
     }
 
     private static List<Path> libraries() throws IOException {
@@ -91,9 +108,7 @@ class ModulePathTest {
                         out,
                         "-proc:none",
                         "-p",
-                        libraries().stream()
-                                .map(Path::toString)
-                                .collect(Collectors.joining(File.pathSeparator)),
+                        joined(libraries()),
                         "-d",
                         folder.resolve("classes").toString(),
                         module.toString(),

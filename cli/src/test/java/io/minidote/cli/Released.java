@@ -18,9 +18,10 @@ enum Released {
     THIRD("ada4d1bf", "lib/minidote.jar"),
     FOURTH("56d83666", "lib/minidote.jar"),
     FIFTH("4b7549be", "lib/minidote.jar"),
-    SIXTH("e9f2fe1a", "lib/minidote.jar");
+    SIXTH("e9f2fe1a", "lib/minidote.jar"),
+    SEVENTH("f60b0b63", "lib/minidote.jar");
 
-    static final Released LAST = SIXTH;
+    static final Released LAST = SEVENTH;
 
     private static final Path SAMPLES = Path.of("src/test/resources/io/minidote/cli/released");
 
@@ -42,6 +43,11 @@ enum Released {
                     this == FIRST || this == LAST ? ".ci/released" : ".ci/released --all");
         }
         return build.resolve("cli/target/minidote").resolve(jar).toRealPath();
+    }
+
+    /// Whether its `Shop.java` has only a `main` that exits, and so needs a process of its own.
+    boolean shopExits() {
+        return this == SEVENTH;
     }
 
     Path sample(String name) {

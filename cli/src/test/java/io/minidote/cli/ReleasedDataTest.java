@@ -4,6 +4,7 @@ import static io.minidote.cli.Released.FIFTH;
 import static io.minidote.cli.Released.FIRST;
 import static io.minidote.cli.Released.FOURTH;
 import static io.minidote.cli.Released.SECOND;
+import static io.minidote.cli.Released.SEVENTH;
 import static io.minidote.cli.Released.SIXTH;
 import static io.minidote.cli.Released.THIRD;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -76,7 +77,7 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"FIFTH", "SIXTH"})
+    @EnumSource(names = {"FIFTH", "SIXTH", "SEVENTH"})
     void backupBringsIndexesAndLargeKeys(Released release) throws IOException {
         try (var node = open(folder.resolve("data"), Map.of())) {
             restore(release, node);
@@ -86,14 +87,14 @@ class ReleasedDataTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"killed", "clean", "joined"})
-    void recordsAndImagesOfTheSixthReleaseAreReadAndUpdated(String archive) throws IOException {
+    @CsvSource({"SIXTH,killed", "SIXTH,clean", "SIXTH,joined", "SEVENTH,killed", "SEVENTH,clean"})
+    void recordsAndImagesAreReadAndUpdated(Released release, String archive) throws IOException {
         var joined = archive.equals("joined");
         var settings =
                 joined
                         ? Map.of("node.name", "b", "found", "true")
                         : Map.of("dedup.window.time", "10000 d");
-        try (var node = open(SIXTH.unpack(archive, folder), settings)) {
+        try (var node = open(release.unpack(archive, folder), settings)) {
             if (!joined) {
                 check(
                         node,
@@ -103,8 +104,8 @@ class ReleasedDataTest {
                                         "MINIDOTE.ONCE once-log INCRBY log:s-once 5"),
                                 List.of("5", "5")));
             }
-            check(node, Transcript.of(SIXTH, "reads"));
-            check(node, Transcript.of(SIXTH, "updates"));
+            check(node, Transcript.of(release, "reads"));
+            check(node, Transcript.of(release, "updates"));
         }
     }
 
@@ -201,7 +202,7 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @EnumSource(
-            names = {"FIRST", "FIFTH"},
+            names = {"FIRST", "FIFTH", "SEVENTH"},
             mode = EnumSource.Mode.EXCLUDE)
     void concurrentUpdatesThatAreNotStableAreRead(Released release) throws IOException {
         var settings = Map.of("node.name", "a", "found", "true");
@@ -210,6 +211,15 @@ class ReleasedDataTest {
             if (release == FOURTH || release == SIXTH) {
                 check(node, Transcript.of(release, "concurrent-updates"));
             }
+        }
+    }
+
+    @Test
+    void deletionsOfLargeKeysThatAreNotStableSpareConcurrentUpdates() throws IOException {
+        var settings = Map.of("node.name", "a", "found", "true");
+        try (var node = open(SEVENTH.unpack("unstable", folder), settings)) {
+            check(node, Transcript.of(SEVENTH, "unstable"));
+            check(node, Transcript.of(SEVENTH, "unstable-updates"));
         }
     }
 

@@ -3,6 +3,8 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.local.FreePorts;
+import io.minidote.programs.Child;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -33,7 +35,7 @@ class ReleasedProgramsTest {
     @ParameterizedTest
     @EnumSource
     void classesCompiledAgainstTheReleaseRun(Released release) throws Exception {
-        assertThat(run(release.sample("shop.jar"))).isEqualTo(release.lines("Shop.expected"));
+        assertOutput(release, release.sample("shop.jar"));
     }
 
     @ParameterizedTest
@@ -42,7 +44,7 @@ class ReleasedProgramsTest {
         var classes = folder.resolve("classes");
         var source = release.sample("Shop.java").toString();
         tool("javac", List.of("-proc:none", "-d", classes.toString(), source));
-        assertThat(run(classes)).isEqualTo(release.lines("Shop.expected"));
+        assertOutput(release, classes);
     }
 
     @ParameterizedTest
@@ -58,6 +60,18 @@ class ReleasedProgramsTest {
                     .forEach(member -> present.add(type.group(1) + ": " + member.strip()));
         }
         assertThat(released).filteredOn(line -> !present.contains(line)).isEmpty();
+    }
+
+    private void assertOutput(Released release, Path classes) throws Exception {
+        var expected = release.lines("Shop.expected");
+        if (release.shopExits()) {
+            var path = classes + File.pathSeparator + System.getProperty("java.class.path");
+            // The output of a process includes its log.
+            assertThat(Child.java("-cp", path, "Shop").expect(0).lines())
+                    .containsSubsequence(expected);
+        } else {
+            assertThat(run(classes)).isEqualTo(expected);
+        }
     }
 
     private List<String> run(Path classes) throws Exception {

@@ -47,7 +47,7 @@ class UpgradingPageTest {
         ask("RPUSH steps upgraded");
 
         type("### The archive", 1);
-        assertThat(ask("MINIDOTE.ADMIN status")).contains("serves").doesNotContain("release-level");
+        assertThat(ask("MINIDOTE.ADMIN status")).contains("serves", "this level is held");
         ask("RPUSH steps back");
 
         // The data has kept the hold.

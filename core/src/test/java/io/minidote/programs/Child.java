@@ -33,6 +33,12 @@ public final class Child {
         return new Child(command);
     }
 
+    /// A JVM like this one, which optimises nothing.
+    public static Child java(String... arguments) {
+        return of(System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1")
+                .and(arguments);
+    }
+
     /// The launcher of the installation that the build has made.
     public static Child minidote(String... arguments) {
         return of(System.getProperty("minidote.installation") + "/bin/minidote")
