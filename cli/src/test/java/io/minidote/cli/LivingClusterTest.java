@@ -27,7 +27,6 @@ import tools.jackson.databind.JsonNode;
 class LivingClusterTest extends LivingCluster {
 
     @Test
-    @OnlyLong
     void rollingRestartLosesNothingAndNoClientSeesMoreThanAReconnect() throws Exception {
         try (var load = Load.on("rolling", cluster.nodes())) {
             for (var i = 0; i < 3; i++) {
