@@ -42,7 +42,7 @@ tests:
           - exp_labels: {severity: warning, job: minidote, instance: a, member: c}
             exp_annotations:
               summary: 'a and c cannot reach each other'
-              description: 'Both go on working. Look at the network; if the member is gone for good, forget it.'
+              description: 'Look at the network; if the member is gone for good, forget it. Writes that need this member fail: see write.copies, write.sites and strong keys.'
       - eval_time: 8m
         alertname: MinidoteMemberBehind
         exp_alerts:
@@ -267,3 +267,26 @@ tests:
             exp_annotations:
               summary: 'The backlog of a for b keeps growing'
               description: 'Clients write more than the link carries. Write less, raise the bandwidth, or check peer.max-rate and peer.compression.'
+
+  # a is cut off, b misses its copies for one scrape, and c keeps getting them late.
+  - interval: 15s
+    input_series:
+      - {series: 'minidote_copies_reachable{instance="a"}', values: '1 0x60'}
+      - {series: 'minidote_copies_reachable{instance="b"}', values: '1x7 0 1x52'}
+      - {series: 'minidote_copies_timeouts_total{instance="b"}', values: '0x7 3x53'}
+      - {series: 'minidote_copies_timeouts_total{instance="c"}', values: '0+1x61'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: MinidoteTooFewCopies
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: a}
+            exp_annotations:
+              summary: 'a refuses all writes'
+              description: 'It reaches too few nodes for write.copies or write.sites. minidote status names the setting. Start the nodes, or repair the network.'
+      - eval_time: 13m
+        alertname: MinidoteCopiesLate
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: c}
+            exp_annotations:
+              summary: 'Writes at c keep missing write.timeout'
+              description: 'Their clients get no result. The link to another node, or the disk there, is too slow.'

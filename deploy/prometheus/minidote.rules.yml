@@ -7,7 +7,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} does not answer'
-          description: 'The other nodes go on. Start it again; its log says why it stopped.'
+          description: 'Start it again; its log says why it stopped. Other nodes serve reads, and the writes that do not need this node.'
 
       - alert: MinidoteNotReady
         expr: minidote_ready == 0
@@ -61,6 +61,22 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has seen no comparison of the data for a day'
           description: 'Run minidote verify: it compares now, or names the obstacle.'
+
+      - alert: MinidoteTooFewCopies
+        expr: minidote_copies_reachable == 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }} refuses all writes'
+          description: 'It reaches too few nodes for write.copies or write.sites. minidote status names the setting. Start the nodes, or repair the network.'
+
+      - alert: MinidoteCopiesLate
+        expr: increase(minidote_copies_timeouts_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: 'Writes at {{ $labels.instance }} keep missing write.timeout'
+          description: 'Their clients get no result. The link to another node, or the disk there, is too slow.'
 
       - alert: MinidoteStrongNoQuorum
         expr: minidote_strong_quorum == 0 and minidote_strong_patterns > 0
@@ -147,7 +163,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} and {{ $labels.member }} cannot reach each other'
-          description: 'Both go on working. Look at the network; if the member is gone for good, forget it.'
+          description: 'Look at the network; if the member is gone for good, forget it. Writes that need this member fail: see write.copies, write.sites and strong keys.'
 
       - alert: MinidoteMemberBehind
         expr: minidote_member_lag_seconds > 60

@@ -91,9 +91,12 @@ class CopiesTest {
                     .contains(
                             "each write waits for 2 nodes at 2 sites",
                             "the loss of site berlin would stop strong writes");
+            assertThat(metrics(ports.get(1))).contains("\nminidote_copies_reachable 1");
 
             client.run("MINIDOTE.ADMIN cut b");
             Peer.until(() -> status(client).contains("WRITES ARE REFUSED: 1 of 2 required sites"));
+            // The alert MinidoteTooFewCopies rests on this metric.
+            Peer.until(() -> metrics(ports.get(1)).contains("\nminidote_copies_reachable 0"));
             for (var write : WRITES) {
                 assertThat(last(client, write).toString()).as(write).contains("NOREPLICAS");
             }
@@ -110,6 +113,16 @@ class CopiesTest {
 
             client.run("MINIDOTE.ADMIN heal all");
             Peer.until(() -> post(ports.get(1)).statusCode() == 200);
+        }
+    }
+
+    private static String metrics(int port) throws IOException, InterruptedException {
+        try (var http = HttpClient.newHttpClient()) {
+            var address = URI.create("http://127.0.0.1:" + port + "/metrics");
+            return http.send(
+                            HttpRequest.newBuilder(address).build(),
+                            HttpResponse.BodyHandlers.ofString())
+                    .body();
         }
     }
 

@@ -37,6 +37,7 @@ public enum Program {
     OPENSSL("OpenSSL 3", "openssl", "openssl version | grep '^OpenSSL 3'"),
     DPKG("dpkg", "dpkg", "dpkg-deb --version"),
     HAPROXY("HAProxy", "haproxy", "/usr/sbin/haproxy -v"),
+    PROMTOOL("promtool of Prometheus", "prometheus", "promtool --version"),
     REDIS_PY("redis-py 4", "python3-redis", python("redis", 4)),
     GO(
             "Go with Redigo",
