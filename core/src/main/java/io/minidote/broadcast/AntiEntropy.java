@@ -1,5 +1,6 @@
 package io.minidote.broadcast;
 
+import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -80,6 +82,7 @@ public final class AntiEntropy {
     private List<PeerFeed> feeds = List.of();
 
     private final SiteRoutes routes;
+    private final Detours detours;
     private final Tails tails = new Tails();
     private boolean savesMemory;
 
@@ -109,10 +112,17 @@ public final class AntiEntropy {
         this.out = out;
         routes = new SiteRoutes(self, limits, peers, transit, waits);
         puller = new Puller(self, peers, routes, transit, waits, out);
+        var silence = Durations.times(limits.helloEvery(), SiteRoutes.SILENT_AFTER);
+        detours = new Detours(peers, routes, silence);
     }
 
     public SiteRoutes routes() {
         return routes;
+    }
+
+    /// For each origin whose transactions do not come from its source, the peer that sends them.
+    public SortedMap<ReplicaId, ReplicaId> relays() {
+        return detours.relays(now);
     }
 
     public Puller puller() {
@@ -175,6 +185,7 @@ public final class AntiEntropy {
             transit.remove(replica.name());
         }
         sentBounds.remove(replica);
+        detours.remove(replica);
         if (!replica.equals(self)) {
             peers.values().forEach(peer -> peer.feeds.remove(replica));
             tails.dropUpTo(replica, Long.MAX_VALUE);
@@ -510,6 +521,7 @@ public final class AntiEntropy {
             ReplicaId from, ReplicaId origin, boolean end, boolean fresh, VectorClock taken) {
         if (fresh) {
             transit.arrived(from.name());
+            detours.arrived(from, origin, now);
         }
         puller.received(from, origin, end, fresh, taken);
     }

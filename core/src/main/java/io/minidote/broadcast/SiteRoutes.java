@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// sends.
 public final class SiteRoutes {
     /// A peer without a report for this number of greetings is not reachable.
-    private static final int SILENT_AFTER = 3;
+    static final int SILENT_AFTER = 3;
 
     /// Later members of a ranking wait no longer than this one.
     private static final int LAST_TURN = 4;
@@ -362,19 +362,21 @@ public final class SiteRoutes {
         return route == null ? sender(origin) : route.source;
     }
 
-    /// The connected source of each of these origins, and of the group.
+    /// The working source of each of these origins, and of the group.
     public SortedMap<ReplicaId, ReplicaId> sources(Collection<ReplicaId> members) {
         var sources = new TreeMap<ReplicaId, ReplicaId>();
         Stream.concat(members.stream(), Stream.ofNullable(group).map(Group::origin))
                 .forEach(origin ->
-                        Optional.ofNullable(source(origin))
-                                .map(peers::get)
-                                .filter(peer ->
-                                        peer.connected
-                                                && (!isForwarded(origin)
-                                                        || isHeardByAny(sender(origin))))
-                                .ifPresent(peer -> sources.put(origin, peer.id)));
+                        workingSource(origin).ifPresent(source -> sources.put(origin, source)));
         return sources;
+    }
+
+    /// The source of an origin, unless it or the origin is out of reach. A connection is not
+    /// enough: it stays open for a while when the network drops its packets.
+    Optional<ReplicaId> workingSource(ReplicaId origin) {
+        return Optional.ofNullable(source(origin))
+                .filter(this::reaches)
+                .filter(_ -> !isForwarded(origin) || isHeardByAny(sender(origin)));
     }
 
     private boolean isHeardByAny(ReplicaId member) {

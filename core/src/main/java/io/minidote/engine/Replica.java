@@ -779,6 +779,7 @@ public final class Replica {
                 context.time.hybrid().last(),
                 peerReports.relayed.peers(),
                 context.antiEntropy().routes().sources(membership.remaining()),
+                context.antiEntropy().relays(),
                 context.broadcast.waiting(),
                 context.broadcast.waitingBytes(),
                 clientRequests.waiting() + acknowledgements.waiting(),

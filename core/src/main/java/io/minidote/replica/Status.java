@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 /// @param delivered the clock of all applied transactions, persisted or not
 /// @param persisted the clock of the published view
 /// @param sources for each other origin, the peer from which this replica expects its updates. An
-///   origin without a connected source is absent
+///   origin without a reachable source is absent
+/// @param relays for each origin whose updates come from another peer than that, this peer
 /// @param waitingTransactions number of transactions that wait for others
 /// @param waitingRequests number of requests that wait for their clocks
 /// @param openTransactions number of open interactive transactions
@@ -50,6 +51,7 @@ public record Status(
         HybridTime time,
         List<AntiEntropy.PeerState> peers,
         SortedMap<ReplicaId, ReplicaId> sources,
+        SortedMap<ReplicaId, ReplicaId> relays,
         int waitingTransactions,
         long waitingBytes,
         int waitingRequests,

@@ -7,6 +7,7 @@ import io.minidote.base.Decoded;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.ReportState;
 import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
@@ -22,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -462,6 +464,64 @@ class RoutesTest {
         cluster.machines
                 .values()
                 .forEach(it -> assertThat(it.replica.status().stable()).isEqualTo(it.view.clock()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theStatusNamesARelayForAsLongAsTheLinkIsCut(boolean staysConnected) {
+        start("a", "b", "c");
+        if (staysConnected) {
+            cluster.cut("a", "c");
+        } else {
+            disconnect("a", "c");
+        }
+        write("a", 1);
+        pass(1_500);
+        assertHits(1, List.of("c"));
+        assertThat(relays("c")).containsExactly(Map.entry(at("a").id, at("b").id));
+
+        pass(10_000);
+        assertThat(relays("c")).containsExactly(Map.entry(at("a").id, at("b").id));
+        assertThat(at("c").replica.status().sources()).containsOnlyKeys(at("b").id);
+
+        connect("a", "c");
+        pass(100);
+        assertThat(relays("c")).isEmpty();
+        assertThat(at("c").replica.status().sources()).containsEntry(at("a").id, at("a").id);
+    }
+
+    @Test
+    void aStoppedOriginHasNoRelay() {
+        start("a", "b", "c");
+        disconnect("a", "c");
+        write("a", 1);
+        pass(1_500);
+        assertThat(relays("c")).hasSize(1);
+        disconnect("a", "b");
+        pass(10_000);
+        assertThat(relays("c")).isEmpty();
+    }
+
+    @Test
+    void aSiteThatIsCutFromAnOriginNamesThePeersThatSendItsUpdates() {
+        start("a1", "b1", "b2", "c1");
+        site("b").forEach(b -> cluster.cut("a1", b));
+        pass(5_000);
+        write("a1", 1);
+        pass(1_500);
+        assertHits(1, site("b"));
+        var origin = at("a1").id;
+        assertThat(site("b"))
+                .map(b ->
+                        relays(b)
+                                .getOrDefault(origin, at(b).replica.status().sources().get(origin)))
+                .contains(at("c1").id)
+                .doesNotContainNull()
+                .doesNotContain(origin);
+    }
+
+    private Map<ReplicaId, ReplicaId> relays(String name) {
+        return at(name).replica.status().relays();
     }
 
     @Test

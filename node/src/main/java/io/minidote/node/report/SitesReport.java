@@ -18,7 +18,8 @@ import java.util.stream.Collectors;
 ///
 /// @param members the remaining members
 /// @param traffic by site, including sites that have no member any more
-/// @param sources by origin
+/// @param sources the peer that sends the updates of each origin; a relay replaces the chosen
+///   source
 public record SitesReport(
         ReplicaId self,
         List<ReplicaId> members,
@@ -32,12 +33,14 @@ public record SitesReport(
     private static final int NAMES_IF_LARGE = 3;
 
     public static SitesReport of(Status replica, SortedMap<String, Volume> traffic) {
+        var sources = new TreeMap<>(replica.sources());
+        sources.putAll(replica.relays());
         return new SitesReport(
                 replica.self(),
                 List.copyOf(replica.membership().remaining()),
                 replica.upgrade().sites(),
                 traffic,
-                replica.sources());
+                sources);
     }
 
     /// Whether this is a cluster with sites whose text is abridged.
@@ -64,7 +67,7 @@ public record SitesReport(
         return values;
     }
 
-    /// The lines for people; none in a cluster without sites.
+    /// The lines for people; a cluster without sites has one only while updates are relayed.
     SequencedMap<String, String> facts() {
         var facts = new LinkedHashMap<String, String>();
         if (!sites.byMember().isEmpty()) {
@@ -72,8 +75,14 @@ public record SitesReport(
             facts.put("traffic", trafficText());
             facts.put("sources", sourcesText());
             facts.values().removeIf(String::isEmpty);
+        } else if (members.stream().anyMatch(this::isRelayed)) {
+            facts.put("sources", sourcesText());
         }
         return facts;
+    }
+
+    private boolean isRelayed(ReplicaId origin) {
+        return !sources.getOrDefault(origin, origin).equals(origin);
     }
 
     private String membersText() {

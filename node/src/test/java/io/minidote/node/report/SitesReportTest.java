@@ -56,6 +56,12 @@ class SitesReportTest {
     }
 
     @Test
+    void aClusterWithoutSitesNamesARelay() {
+        assertThat(report(2, "", "", "").facts().values())
+                .containsExactly("direct: n1, n2, n4; through n1: n3; none: n5");
+    }
+
+    @Test
     void namesOfSitesAreEscaped() {
         var name = "\"\033[2J";
         var report = report(2, name);

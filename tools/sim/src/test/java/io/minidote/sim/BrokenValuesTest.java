@@ -210,6 +210,7 @@ class BrokenValuesTest {
                 status.time(),
                 status.peers(),
                 status.sources(),
+                status.relays(),
                 status.waitingTransactions(),
                 status.waitingBytes(),
                 status.waitingRequests(),
