@@ -64,6 +64,8 @@ public enum Capability {
     TAKEN_EVENTS(7),
     /// Fold marks of retired replicas.
     FOLDS(7),
+    /// A member reports a time as agreed only if most members' clocks have agreed on it.
+    MAJORITY_TIME(7),
     /// A member tells a peer which floor it has counted for it.
     RETURNED_FLOORS(7);
 

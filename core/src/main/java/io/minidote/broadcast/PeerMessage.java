@@ -392,7 +392,7 @@ public sealed interface PeerMessage {
     /// The time of day at the sender, so that replicas notice a wrong clock. Sent every second.
     ///
     /// @param clock the time on the sender's machine
-    /// @param agreed the time that the sender has agreed on with others, if any
+    /// @param agreed the time that the sender has from a majority of clocks, if any
     record TimeOfDay(Instant clock, Optional<Instant> agreed) implements PeerMessage {
         /// The time at the sender when some time has passed.
         public TimeOfDay after(Duration passed) {

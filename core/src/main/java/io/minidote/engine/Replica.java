@@ -77,6 +77,7 @@ public final class Replica {
     private final JoinHandler joinHandler;
     private final StateRequests stateRequests;
     private final IdentityHandler identityHandler;
+    private final TimeHandler timeHandler;
     private final RemoteApplier remoteApplier;
     private final MergeHandler mergeHandler;
     private final ExpiryCollector expiryCollector;
@@ -90,11 +91,6 @@ public final class Replica {
     /// Replicas of other clusters that have sent messages, in words; at most [#MOST_STRANGERS] are
     /// remembered.
     private final SortedSet<String> strangers = new TreeSet<>();
-
-    /// The latest remote time in the replayed log. It is followed once the time of day is known,
-    /// unless it is too far ahead; that does no harm, because effects also win over those they have
-    /// seen.
-    private HybridTime replayed = HybridTime.ZERO;
 
     private int replayedBatches;
 
@@ -124,6 +120,7 @@ public final class Replica {
         joinHandler = new JoinHandler(context, writer, removalHandler, peerReports, upgradeHandler);
         stateRequests = new StateRequests(context, comparisonHandler, joinHandler, peerReports);
         identityHandler = new IdentityHandler(context, writer, faultHandler.accusations);
+        timeHandler = new TimeHandler(context, writer);
         remoteApplier =
                 new RemoteApplier(
                         context,
@@ -185,12 +182,12 @@ public final class Replica {
         context.state.apply(tagged, context.changedObjects);
         writer.evictor.replayed(tagged);
         context.watches.replayed(tagged, context.changedObjects.build());
-        if (tagged.first().replica().equals(context.self)) {
+        var isOwn = tagged.first().replica().equals(context.self);
+        context.time.replayed(tagged.time(), isOwn);
+        if (isOwn) {
             context.directDependencies.issued();
-            context.time.hybrid().follow(tagged.time(), tagged.time().instant());
         } else {
             context.directDependencies.delivered(tagged);
-            replayed = replayed.max(tagged.time());
         }
         context.outbox.replayed();
         context.count(tagged.payload());
@@ -334,6 +331,7 @@ public final class Replica {
         joinHandler.stepIfDue();
         upgradeHandler.announce();
         upgradeHandler.announceSite();
+        timeHandler.step();
         strongHandler.step();
         accepted.step();
         context.stepLimit = StepLimit.NONE;
@@ -407,6 +405,7 @@ public final class Replica {
         }
         switch (input) {
             case Input.Tick tick -> tick(tick);
+            case Input.Slept(var time) -> context.time.slept(time);
             case Input.Update update -> clientRequests.update(update);
             case Input.Updates updates -> {
                 if (updates.batch().size() > FEW) {
@@ -539,8 +538,6 @@ public final class Replica {
         context.identityCheck.tick(context.time.steady());
         failover.tick();
         context.removalDecision.pass(context.time.steady());
-        context.time.hybrid().follow(replayed, context.time.ofDay());
-        replayed = HybridTime.ZERO;
         context.copies.tick();
         clientRequests.tick();
         acknowledgements.answerReady();
@@ -648,11 +645,7 @@ public final class Replica {
             case PeerMessage.RunsKnown known -> identityHandler.compare(from, known);
             case PeerMessage.Chains report -> faultHandler.chains.received(from, report);
             case PeerMessage.Accused() -> faultHandler.accusations.accused(from);
-            case PeerMessage.TimeOfDay theirs -> {
-                if (context.membership().contains(from)) {
-                    context.time.machines().heard(from, theirs);
-                }
-            }
+            case PeerMessage.TimeOfDay theirs -> timeHandler.received(from, theirs);
             case PeerMessage.YouAreForgotten _ -> {}
             // The node handles these: no data depends on them.
             case PeerMessage.Subscribers _,
@@ -788,7 +781,7 @@ public final class Replica {
                 context.watches.size(),
                 context.outbox.appended(),
                 context.time.hybrid().notFollowed(),
-                context.time.machines().compare(context.self, context.settings.maxDrift()),
+                context.time.machines().compare(context.self),
                 expiryCollector.removedKeys(),
                 remoteApplier.dropped(),
                 remoteApplier.malformed(),

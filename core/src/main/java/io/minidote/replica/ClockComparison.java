@@ -56,13 +56,12 @@ public record ClockComparison(SortedMap<ReplicaId, Duration> ahead, Duration max
             return Optional.empty();
         }
         if (hasMajority()) {
-            return Optional.of(
-                    wrong().map(each ->
-                                    "the clock of %s is %s"
-                                            .formatted(each.getKey(), words(each.getValue())))
-                            .collect(Collectors.joining("; ")));
+            return Optional.of(wrongClocks());
         }
         var most = Collections.max(ahead.values()).minus(Collections.min(ahead.values()));
+        if (most.compareTo(maxDrift) <= 0) {
+            return Optional.of(wrongClocks() + ", compared with the time that was last agreed on");
+        }
         return Optional.of(
                 "the clocks of %s differ by %d s, and no majority shows which is right"
                         .formatted(
@@ -70,6 +69,12 @@ public record ClockComparison(SortedMap<ReplicaId, Duration> ahead, Duration max
                                         .map(ReplicaId::toString)
                                         .collect(Collectors.joining(" and ")),
                                 most.toSeconds()));
+    }
+
+    private String wrongClocks() {
+        return wrong().map(each ->
+                        "the clock of %s is %s".formatted(each.getKey(), words(each.getValue())))
+                .collect(Collectors.joining("; "));
     }
 
     private static String words(Duration ahead) {

@@ -38,6 +38,10 @@ public sealed interface Input {
         }
     }
 
+    /// The machine was suspended for this time, which [Tick#now] leaves out. So its clock has not
+    /// jumped at the next tick.
+    record Slept(Duration time) implements Input {}
+
     /// A request. It gets exactly one answer.
     sealed interface Request extends Input {
         CallId id();

@@ -175,9 +175,8 @@ class CorrectedClocksTest {
     void keysThatWereKeptForASilentMemberAreCountedAgain() {
         a.update(set("string", "v"), expire("string", 40), setField("h"), expireField("h", 40));
         pass(1);
-        cluster.isolate("c");
         pass(6);
-        c.ahead = Duration.ofSeconds(50);
+        bootCutOff(Duration.ofSeconds(50));
         pass(12);
         assertThat(keys(c)).isEmpty();
         c.ahead = Duration.ZERO;
@@ -236,7 +235,7 @@ class CorrectedClocksTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, -1})
-    void timeOfSilentMembersStopsCounting(int days) {
+    void silenceEndsALaterTimeOfMembersButMovesNoTimeForward(int days) {
         a.update(set("string", "v"), expire("string", 600));
         // With reports of their progress, a would remove the key.
         cluster.fate =
@@ -250,8 +249,9 @@ class CorrectedClocksTest {
         assertThat(a.replica.correction()).isEqualTo(b.ahead);
         cluster.isolate("a");
         pass(7);
-        assertThat(a.replica.correction()).isZero();
-        assertThat(a.replica.status().clocks().trouble()).isEmpty();
+        assertThat(a.replica.correction()).isEqualTo(days > 0 ? Duration.ZERO : b.ahead);
+        assertThat(a.replica.status().clocks().trouble().isPresent()).isEqualTo(days < 0);
+        assertThat(a.replica.status().clocks().isWrong(a.id)).isFalse();
         assertThat(keys(a)).containsExactly("string");
     }
 

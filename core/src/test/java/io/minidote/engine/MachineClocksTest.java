@@ -164,6 +164,7 @@ class MachineClocksTest {
         var cluster = Cluster.running("a", "b");
         pass(cluster, 2);
         cluster.isolate("a");
+        cluster.machine("a").step(new Input.Slept(Duration.ofHours(1)));
         cluster.machine("a").ahead = Duration.ofHours(1);
         pass(cluster, 12);
         cluster.machine("a").update(assign("awake"));

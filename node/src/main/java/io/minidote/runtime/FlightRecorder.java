@@ -81,6 +81,7 @@ final class FlightRecorder {
                     Entry.of("watch", what.size(), "kinds of objects from", clock);
             case Input.Unwatch(var watch) -> Entry.of("unwatch", watch);
             case Input.Notify(var wanted) -> Entry.of("notify", wanted);
+            case Input.Slept(var time) -> Entry.of("slept", time);
             case Input.Pace(var pause) -> Entry.of("pace", pause);
             case Input.ShortOfMemory(var isShort) -> Entry.of("short of memory", isShort);
             case Input.Acknowledge asked ->

@@ -59,6 +59,7 @@ final class Turns {
     private static final Duration HAND_OVER = Duration.ofSeconds(1);
     private static final Duration DRAIN_TICK = Duration.ofMillis(20);
 
+    private final Suspensions suspensions = new Suspensions(Suspensions::uptime);
     private final Lifecycle node;
     private final Pacing pacing;
 
@@ -212,7 +213,9 @@ final class Turns {
         var began = System.nanoTime();
         var now = node.clock.now();
         var inputs = new ArrayList<Input>(mails.size() + 4);
-        inputs.add(new Input.Tick(now, Instant.now()));
+        var tick = new Input.Tick(now, Instant.now());
+        suspensions.before(tick).ifPresent(inputs::add);
+        inputs.add(tick);
         inputs.add(node.writer.roomInput(room));
         var usual = inputs.size();
         node.failover.addStall(began, inputs);

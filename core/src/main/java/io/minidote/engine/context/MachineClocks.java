@@ -6,38 +6,31 @@ import io.minidote.replica.ClockComparison;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
-/// Compares this machine's clock with the clocks of the peers' machines. The cluster's time is the
-/// median of all clocks, so one wrong clock among three changes nothing at any replica.
+/// Derives the cluster's time of day from the clocks of the members' machines.
 ///
-/// Two clocks that differ have no majority. Both replicas then keep the time that they had agreed
-/// on, or use the earlier clock if there was none. So the time to live of a key is the same at
-/// both, and no key expires too early.
+/// **A replica keeps its time, and moves it only as far as the clocks of more than half of all
+/// members require.** A silent member counts with its last clock ([PeerClock]). So while most clocks
+/// are right, the others move no time. A silence adds no clock, and so moves no time forward.
 ///
-/// The clock of a silent peer does not count: it may have been corrected meanwhile.
+/// Example: c is a day ahead of a and b. Two of three clocks are not later than noon, so all three
+/// replicas say noon. When c is cut off, it still counts the clocks of a and b. Two members whose
+/// clocks differ have no majority, and both keep the time that they had.
 ///
-/// A clock is kept as its difference to the steady time, which never jumps. A slow message makes
-/// the sender's clock look late, so the message with the latest clock counts among the recent ones.
+/// The rule needs a time to keep. Until a majority has agreed, a replica uses the [#firstTime].
 ///
-/// Reports may wait for minutes while a node is down, paused or starting. So a clock that looks
-/// late is believed only when further reports confirm it. The first report of a peer counts for the
-/// cluster's time at once, because this machine's clock may be ahead, but it causes no warning.
+/// Each clock is kept as its difference to a steady time, which never jumps.
 public final class MachineClocks {
 
     /// The largest difference that the network may explain: such clocks count as equal.
     public static final Duration CLOSE = Duration.ofSeconds(1);
-
-    /// Time for which the message with the latest clock of a peer counts.
-    private static final Duration BEST_FOR = Duration.ofSeconds(5);
 
     /// Time without a report after which a peer is silent.
     private static final Duration SILENT_AFTER = Duration.ofSeconds(5);
@@ -48,33 +41,11 @@ public final class MachineClocks {
     /// same time to arrive.
     private static final Duration FROZEN = Duration.ofSeconds(3);
 
-    /// Time for which reports must show the same late clock to confirm it.
-    private static final Duration CONFIRM_FOR = Duration.ofSeconds(2);
+    private final Duration maxDrift;
+    private final Map<ReplicaId, PeerClock> peers = new TreeMap<>();
 
-    /// The largest difference between such reports. Reports that have waited in one queue differ by
-    /// the second between them.
-    private static final Duration SAME = Duration.ofMillis(500);
-
-    /// @param ahead how far the peer's clock is ahead of the steady time
-    /// @param agreed how far the time is ahead that the peer has agreed on with others
-    /// @param at arrival of the message with that clock
-    /// @param last arrival of the latest message
-    /// @param isConfirmed false while a delay may explain `ahead`
-    private record Heard(
-            Duration ahead,
-            Optional<Duration> agreed,
-            Instant at,
-            Instant last,
-            boolean isConfirmed) {}
-
-    /// The first of a peer's consecutive reports that show the same late clock.
-    private record Late(Duration ahead, Instant since) {}
-
-    private final Map<ReplicaId, Heard> peers = new TreeMap<>();
-    private final Map<ReplicaId, Late> late = new TreeMap<>();
-
-    /// The last clocks of silent peers. They only tell whether the next report is late.
-    private final Map<ReplicaId, Heard> silent = new TreeMap<>();
+    /// The number of members, or 0 before this replica knows any.
+    private int members;
 
     private Instant steadyTime = Instant.EPOCH;
     private Instant clock;
@@ -85,21 +56,43 @@ public final class MachineClocks {
     /// How far the cluster's time is ahead of the steady time.
     private Duration ahead;
 
-    /// The least and the most that any clock is ahead of the steady time. While they are close,
-    /// there is nothing to compare.
-    private Duration earliest;
+    /// The clock of this machine at the last vote.
+    private Duration voted;
 
-    private Duration latest;
+    private boolean isVoteDue = true;
 
-    /// The value of [#ahead] when there was last a peer to compare with.
-    private Optional<Duration> agreed = Optional.empty();
+    /// Whether the clocks of most members have agreed since this replica started.
+    private boolean hasAgreed;
+
+    /// A clock that is less ahead was before the latest time in the data when this replica started.
+    private Duration plausible = Duration.between(Instant.MAX, Instant.EPOCH);
+
+    /// The last correction of this machine's clock before the start.
+    private Duration storedCorrection = Duration.ZERO;
 
     /// @param clock the latest time known, until the first tick
-    MachineClocks(Instant clock) {
+    MachineClocks(Instant clock, Duration maxDrift) {
         this.clock = clock;
+        this.maxDrift = maxDrift;
         ahead = own();
-        earliest = ahead;
-        latest = ahead;
+        voted = ahead;
+    }
+
+    /// Gives the facts for the [#firstTime].
+    ///
+    /// @param latest how far the latest time in the data is ahead of the steady time
+    /// @param correction the [StoredCorrection] of this node
+    void recovered(Duration latest, Duration correction) {
+        plausible = latest.minus(CLOSE);
+        storedCorrection = correction;
+    }
+
+    /// @param count the number of nodes that are members
+    /// @param isMember the clocks of other replicas are dropped
+    void members(int count, Predicate<ReplicaId> isMember) {
+        members = count;
+        peers.keySet().removeIf(isMember.negate());
+        isVoteDue = true;
     }
 
     /// @param clock the time of day as this machine has it
@@ -110,33 +103,78 @@ public final class MachineClocks {
         }
         this.clock = clock;
         this.steadyTime = steadyTime;
+        var own = own();
         if (!steadyTime.isBefore(nextSearch)) {
             nextSearch = steadyTime.plus(SEARCH_EVERY);
-            dropSilent();
+            var since = steadyTime.minus(SILENT_AFTER);
+            peers.values().forEach(peer -> peer.checkSilence(since, own));
+            isVoteDue = true;
         }
-        ahead = own();
-        if (isFar(ahead.minus(earliest)) || isFar(latest.minus(ahead))) {
-            var all = withOwn(peers.values().stream().map(Heard::ahead).toList());
-            earliest = all.getFirst();
-            latest = all.getLast();
-            ahead = clusterAhead(all);
-        }
-        if (isCompared()) {
-            agreed = Optional.of(ahead);
+        if (isVoteDue || isFar(own.minus(voted))) {
+            vote();
+        } else if (!isFar(own.minus(ahead))) {
+            ahead = own;
         }
     }
 
-    /// A replica that is left with its own clock gives up an agreed time that contradicts it.
-    private void dropSilent() {
-        var since = steadyTime.minus(SILENT_AFTER);
-        peers.forEach((peer, heard) -> {
-            if (heard.last().isBefore(since)) {
-                silent.put(peer, heard);
-            }
-        });
-        if (peers.keySet().removeIf(silent::containsKey) && peers.isEmpty()) {
-            agreed = agreed.filter(time -> !isFar(time.minus(own())));
+    /// Handles a peer's report of its clock.
+    public void heard(ReplicaId from, PeerMessage.TimeOfDay theirs) {
+        var reported = Duration.between(steadyTime, theirs.clock());
+        var agreed = theirs.agreed().map(time -> Duration.between(steadyTime, time));
+        peers.computeIfAbsent(from, _ -> new PeerClock(reported, maxDrift))
+                .heard(reported, agreed, own(), steadyTime);
+        if (hasAgreed) {
+            isVoteDue |= isFar(reported.minus(ahead)); // after the other reports that have waited
+        } else {
+            vote(); // the next input may be a request
         }
+    }
+
+    /// Applies the rule. A time that is close to this machine's clock is replaced by that clock,
+    /// which has no delay.
+    private void vote() {
+        isVoteDue = false;
+        voted = own();
+        var time = hasAgreed ? ahead : firstTime();
+        var clocks = new ArrayList<Duration>();
+        clocks.add(voted);
+        peers.values().stream().filter(PeerClock::isConfirmed).forEach(it -> clocks.add(it.ahead()));
+        var majority = members / 2 + 1;
+        if (members > 0 && clocks.size() >= majority) {
+            Collections.sort(clocks);
+            var atLeast = clocks.get(clocks.size() - majority);
+            var atMost = clocks.get(majority - 1);
+            time = min(max(time, atLeast), atMost);
+            hasAgreed |= atMost.minus(atLeast).compareTo(maxDrift) <= 0;
+        }
+        ahead = isFar(time.minus(voted)) ? time : voted;
+    }
+
+    /// The time of a replica that has seen no majority: the time that a peer has from one, or else
+    /// the earliest clock, by which no key expires early. The own clock counts with and without its
+    /// stored correction.
+    ///
+    /// A time before the latest one in the data is wrong, and does not count. So a peer that boots
+    /// with an old date brings no expired keys back.
+    private Duration firstTime() {
+        var agreed = peers.values().stream().flatMap(peer -> peer.agreed().stream());
+        var clocks =
+                Stream.concat(
+                        Stream.of(own(), own().plus(storedCorrection)),
+                        peers.values().stream().map(PeerClock::ahead));
+        return earliest(agreed).or(() -> earliest(clocks)).orElse(own());
+    }
+
+    private Optional<Duration> earliest(Stream<Duration> times) {
+        return times.filter(time -> time.compareTo(plausible) >= 0).min(Comparator.naturalOrder());
+    }
+
+    private static Duration min(Duration one, Duration other) {
+        return one.compareTo(other) <= 0 ? one : other;
+    }
+
+    private static Duration max(Duration one, Duration other) {
+        return one.compareTo(other) >= 0 ? one : other;
     }
 
     private Duration own() {
@@ -148,108 +186,6 @@ public final class MachineClocks {
         return difference.compareTo(CLOSE) > 0 || difference.plus(CLOSE).isNegative();
     }
 
-    /// The clocks of peers and that of this machine, in ascending order.
-    private List<Duration> withOwn(Collection<Duration> others) {
-        var all = new ArrayList<>(others);
-        all.add(own());
-        Collections.sort(all);
-        return all;
-    }
-
-    /// The median of sorted clocks, or this machine's clock if that is close to it.
-    private Duration clusterAhead(List<Duration> all) {
-        var median = median(all);
-        return isFar(median.minus(own())) ? median : own();
-    }
-
-    private Duration median(List<Duration> all) {
-        var earlier = all.get((all.size() - 1) / 2);
-        var later = all.get(all.size() / 2);
-        var reference = reference();
-        return isFar(later.minus(earlier))
-                        && reference.isPresent()
-                        && distance(later, reference.get())
-                                        .compareTo(distance(earlier, reference.get()))
-                                < 0
-                ? later
-                : earlier;
-    }
-
-    /// The time agreed on before. A replica that has just started takes that of its peers.
-    private Optional<Duration> reference() {
-        return agreed.or(() ->
-                peers.values().stream()
-                        .flatMap(heard -> heard.agreed().stream())
-                        .min(Comparator.naturalOrder()));
-    }
-
-    private static Duration distance(Duration one, Duration other) {
-        return one.minus(other).abs();
-    }
-
-    /// Handles a peer's report of its clock.
-    public void heard(ReplicaId from, PeerMessage.TimeOfDay theirs) {
-        var ahead = Duration.between(steadyTime, theirs.clock());
-        var agreed = theirs.agreed().map(time -> Duration.between(steadyTime, time));
-        earliest = ahead.compareTo(earliest) < 0 ? ahead : earliest;
-        latest = ahead.compareTo(latest) > 0 ? ahead : latest;
-        var known = peers.containsKey(from) ? peers.get(from) : returned(from);
-        // A clock that is corrected to the time of this machine needs no confirmation.
-        var expected =
-                known != null && known.isConfirmed() && known.ahead().compareTo(own()) < 0
-                        ? known.ahead()
-                        : own();
-        var isConfirmed = confirm(from, ahead, expected);
-        peers.put(
-                from,
-                known == null
-                                || ahead.compareTo(known.ahead()) >= 0
-                                || isCorrected(known.ahead(), ahead)
-                                || isConfirmed && !steadyTime.isBefore(known.at().plus(BEST_FOR))
-                        ? new Heard(ahead, agreed, steadyTime, steadyTime, isConfirmed)
-                        : new Heard(
-                                known.ahead(),
-                                agreed,
-                                known.at(),
-                                steadyTime,
-                                isConfirmed || known.isConfirmed()));
-    }
-
-    /// The last clock of a peer that was silent. One that was ahead may have been corrected, so
-    /// this machine's clock stands in for it.
-    private @Nullable Heard returned(ReplicaId peer) {
-        var last = silent.remove(peer);
-        return last == null || last.ahead().compareTo(own()) <= 0
-                ? last
-                : new Heard(own(), last.agreed(), last.at(), last.last(), last.isConfirmed());
-    }
-
-    /// Whether a clock has gone back to that of this machine, by more than a slow message explains.
-    private boolean isCorrected(Duration before, Duration reported) {
-        return before.minus(reported).compareTo(BEST_FOR) > 0 && !isFar(reported.minus(own()));
-    }
-
-    /// Notes a report, and returns false if a delay may explain its difference to `expected`.
-    private boolean confirm(ReplicaId from, Duration reported, Duration expected) {
-        if (reported.plus(CLOSE).compareTo(expected) >= 0) {
-            late.remove(from);
-            return true;
-        }
-        var first = late.get(from);
-        if (first == null || distance(reported, first.ahead()).compareTo(SAME) > 0) {
-            late.put(from, new Late(reported, steadyTime));
-            return false;
-        }
-        return !steadyTime.isBefore(first.since().plus(CONFIRM_FOR));
-    }
-
-    /// Drops the clocks of replicas that are no members.
-    void retain(Predicate<ReplicaId> members) {
-        peers.keySet().removeIf(members.negate());
-        late.keySet().removeIf(members.negate());
-        silent.keySet().removeIf(members.negate());
-    }
-
     /// The cluster's time of day.
     public Instant now() {
         return steadyTime.plus(ahead);
@@ -259,7 +195,7 @@ public final class MachineClocks {
     /// peer's clock is unknown or wrong.
     public Instant at(ReplicaId peer) {
         var heard = peers.get(peer);
-        return heard == null || isFar(heard.ahead().minus(ahead))
+        return heard == null || heard.isSilent() || isFar(heard.ahead().minus(ahead))
                 ? now()
                 : steadyTime.plus(heard.ahead());
     }
@@ -269,26 +205,29 @@ public final class MachineClocks {
         return ahead.minus(own());
     }
 
-    /// Whether there is a peer to compare with.
-    boolean isCompared() {
-        return !peers.isEmpty();
+    /// Whether the time comes from a majority, directly or through a peer.
+    public boolean isAgreed() {
+        return hasAgreed || peers.values().stream().anyMatch(peer -> peer.agreed().isPresent());
     }
 
-    /// The report of this machine's clock to peers.
+    /// The report of this machine's clock to peers. A time from another peer is not passed on, or
+    /// two replicas could confirm it to each other for ever.
     public PeerMessage.TimeOfDay message() {
-        return new PeerMessage.TimeOfDay(clock, agreed.map(steadyTime::plus));
+        return new PeerMessage.TimeOfDay(clock, hasAgreed ? Optional.of(now()) : Optional.empty());
     }
 
-    /// Compares the confirmed clocks, for warnings and metrics.
-    public ClockComparison compare(ReplicaId self, Duration maxDrift) {
+    /// Compares the confirmed clocks of the reachable members, for warnings and metrics.
+    public ClockComparison compare(ReplicaId self) {
         var all = new TreeMap<ReplicaId, Duration>();
         peers.forEach((peer, heard) -> {
-            if (heard.isConfirmed()) {
+            if (heard.isConfirmed() && !heard.isSilent()) {
                 all.put(peer, heard.ahead());
             }
         });
-        var cluster = clusterAhead(withOwn(all.values()));
         all.put(self, own());
+        // The first time may rest on a report that has waited, which is no reason for a warning.
+        var isUnsure = !hasAgreed && !peers.values().stream().allMatch(PeerClock::isConfirmed);
+        var cluster = isUnsure ? own() : ahead;
         all.replaceAll((_, each) -> each.minus(cluster));
         return new ClockComparison(all, maxDrift);
     }

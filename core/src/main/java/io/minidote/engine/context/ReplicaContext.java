@@ -138,7 +138,7 @@ public final class ReplicaContext {
                         Optional.of(lostWrites));
         stability = new Stability(saved.view().stable());
         directDependencies = new DirectDependencies(saved.heads().isEmpty());
-        time = new ReplicaTime(settings, saved.time());
+        time = new ReplicaTime(self.name(), settings, saved.time());
         outbox = new Outbox(saved.appends(), saved.view());
         outbox.chains.merge(saved.view().clock(), saved.chains());
         var silentAfter = Durations.times(settings.limits().helloEvery(), 5);
@@ -325,7 +325,7 @@ public final class ReplicaContext {
     // --- time
 
     public void pass(Input.Tick tick) {
-        time.pass(tick, membership());
+        time.pass(tick, state);
         transit.tick(time.steady());
         stability.ignoreTimesAfter(time.hybrid().horizon());
         outbox.timeMarker.tick(time.ofDay(), time.steady());

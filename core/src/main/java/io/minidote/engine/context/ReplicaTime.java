@@ -3,11 +3,13 @@ package io.minidote.engine.context;
 import io.minidote.base.Durations;
 import io.minidote.clock.HybridClock;
 import io.minidote.clock.HybridTime;
+import io.minidote.execution.WorkingState;
 import io.minidote.membership.Membership;
 import io.minidote.replica.Input;
 import io.minidote.replica.Settings;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.TreeSet;
 
 /// The times of a replica, as of the latest tick. Each has one purpose:
 ///
@@ -23,6 +25,7 @@ public final class ReplicaTime {
     /// A hybrid time that is further ahead of the time of day comes from a wrong clock.
     private static final Duration AHEAD = Durations.times(MachineClocks.CLOSE, 2);
 
+    private final String node;
     private final Settings settings;
     private final HybridClock hybrid;
     private final MachineClocks machines;
@@ -30,27 +33,78 @@ public final class ReplicaTime {
     private Instant now = Instant.EPOCH;
     private Instant steady = Instant.EPOCH;
 
+    /// The total time for which the machine was suspended. [#steady] leaves it out.
+    private Duration slept = Duration.ZERO;
+
+    /// The latest remote time in the replayed log. It is followed once the time of day is known,
+    /// unless it is too far ahead. That does no harm, because effects also win over those that they
+    /// have seen.
+    private HybridTime replayed = HybridTime.ZERO;
+
+    /// The time of the last own transaction or snapshot before the start. An earlier one may be
+    /// later, if the clock was wrong then.
+    private HybridTime lastOwn;
+
     /// The members whose clocks are compared.
     private Membership compared = Membership.NONE;
 
     /// @param last the latest hybrid time in the saved state
-    ReplicaTime(Settings settings, HybridTime last) {
+    ReplicaTime(String node, Settings settings, HybridTime last) {
+        this.node = node;
+        lastOwn = last;
         this.settings = settings;
         hybrid = new HybridClock(last, settings.maxDrift());
-        machines = new MachineClocks(last.instant());
+        machines = new MachineClocks(last.instant(), settings.maxDrift());
     }
 
-    void pass(Input.Tick tick, Membership membership) {
+    /// A transaction has been replayed.
+    public void replayed(HybridTime time, boolean isOwn) {
+        if (isOwn) {
+            hybrid.follow(time, time.instant());
+            lastOwn = time;
+        } else {
+            replayed = replayed.max(time);
+        }
+    }
+
+    /// The machine was suspended for this time before the next tick.
+    public void slept(Duration time) {
+        slept = slept.plus(time);
+    }
+
+    void pass(Input.Tick tick, WorkingState state) {
         if (tick.now().isAfter(now)) {
             steady = steady.plus(Duration.between(now, tick.now()));
         }
         now = tick.now();
-        if (!membership.equals(compared)) {
-            compared = membership;
-            machines.retain(compared::contains);
+        var withSleep = slept.isZero() ? steady : steady.plus(slept);
+        if (!state.membership().equals(compared)) {
+            if (compared.members().isEmpty()) {
+                machines.recovered(
+                        Duration.between(withSleep, latestInData(tick.clock())),
+                        StoredCorrection.read(state, node));
+            }
+            compare(state.membership());
         }
-        machines.tick(tick.clock(), steady);
+        machines.tick(tick.clock(), withSleep);
         hybrid.tick(ofDay());
+        hybrid.follow(replayed, ofDay());
+        replayed = HybridTime.ZERO;
+    }
+
+    /// A time that has passed, by the recovered data or by the first data of a new replica. A remote
+    /// time beyond the own clock proves nothing, because either clock may be wrong.
+    private Instant latestInData(Instant clock) {
+        var own = lastOwn.equals(HybridTime.ZERO) ? hybrid.last() : lastOwn;
+        return (replayed.instant().isAfter(clock) ? own : own.max(replayed)).instant();
+    }
+
+    private void compare(Membership membership) {
+        compared = membership;
+        var nodes = new TreeSet<String>();
+        compared.remaining().forEach(member -> nodes.add(member.name()));
+        nodes.add(node);
+        machines.members(compared.members().isEmpty() ? 0 : nodes.size(), compared::remains);
     }
 
     /// The time that deadlines are compared with.

@@ -7,7 +7,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
-/// Sets the clock of one node hours ahead or behind, at a start or in a cut, and corrects it later.
+/// Sets the clock of one node hours ahead or behind, at a start, before a cut or in a cut, and
+/// corrects it later. At a start, another node may restart too.
 ///
 /// With [Feature#SKEWED_CLUSTER_TIME], all nodes but one then get the same wrong clock. They stop
 /// when the remaining node has taken their time, and return corrected after a long silence. This
@@ -16,8 +17,11 @@ final class WrongClock {
 
     private static final long LATEST_BEGIN_MICROS = 3_000_000;
 
-    /// A node that is cut off keeps the time of its peers for less than this.
+    /// The peers of a node that is cut off are silent after less than this.
     private static final long SILENCE_MICROS = 5_500_000;
+
+    /// The time for some greetings, in which the peers outvote a clock before its node is cut off.
+    private static final long OUTVOTED_MICROS = 400_000;
 
     /// Peers believe a wrong report for less than this.
     private static final long REPORT_MICROS = 8_000_000;
@@ -37,6 +41,7 @@ final class WrongClock {
     private final List<Session> sessions;
     private final Chance chance;
     private final Chance ofMajority;
+    private final Chance ofVotes;
     private boolean isBusy;
     private boolean isMajorityPending;
     private boolean isOneWrong;
@@ -47,6 +52,7 @@ final class WrongClock {
         this.network = network;
         this.sessions = sessions;
         chance = Feature.WRONG_CLOCKS.chance(run.setup.seed());
+        ofVotes = Feature.WRONG_CLOCKS.chance(run.setup.seed()).split().split();
         isBusy = run.has(Feature.WRONG_CLOCKS);
         ofMajority = Feature.SKEWED_CLUSTER_TIME.chance(run.setup.seed());
         isMajorityPending = run.has(Feature.SKEWED_CLUSTER_TIME);
@@ -86,19 +92,36 @@ final class WrongClock {
         var wrongFor = chance.between(200_000, 900_000) + (isAtStart ? 0 : SILENCE_MICROS);
         var cutFor = wrongFor + chance.between(0, 300_000);
         var apart = isCut ? nodes.without(node) : List.<SimulatedNode>of();
-        for (var other : apart) {
-            network.cutFor(cutFor, node.name(), other.name());
-            network.cutFor(cutFor, other.name(), node.name());
+        var connectedFor = isAtStart || ofVotes.percent(50) ? 0 : OUTVOTED_MICROS;
+        wrongFor += connectedFor;
+        if (connectedFor == 0) {
+            cut(node, apart, cutFor);
+        } else {
+            run.agenda.in(connectedFor, () -> cut(node, apart, cutFor));
         }
+
         var isAhead = chance.percent(60);
         var error = Duration.ofHours(chance.between(1, 30));
         run.tally.add(isAhead ? Count.CLOCK_HOURS_AHEAD : Count.CLOCK_HOURS_BEHIND);
         run.tell(new Event.ClockHoursWrong(true));
+        run.tell(new Event.OnlyWrongClock(node.name()));
+        if (isAtStart && nodes.size() > 1 && ofVotes.percent(30)) {
+            restart(ofVotes.pick(nodes.without(node)), ofVotes); // it forgets the time of the majority
+        }
         change(node, isAtStart, () -> node.clock().jump(isAhead ? error : error.negated()));
         var since = run.agenda.micros();
         run.agenda.in(wrongFor, () -> correct(node, apart, since));
-        run.agenda.in(cutFor, () -> apart.forEach(other -> heal(node, other)));
-        run.agenda.in(cutFor + AFTERWARDS_MICROS, () -> isBusy = false);
+        run.agenda.in(connectedFor + cutFor, () -> apart.forEach(other -> heal(node, other)));
+        run.agenda.in(connectedFor + cutFor + AFTERWARDS_MICROS, () -> isBusy = false);
+    }
+
+    private void cut(SimulatedNode node, List<SimulatedNode> apart, long micros) {
+        for (var other : apart) {
+            if (nodes.contains(node) && nodes.contains(other)) {
+                network.cutFor(micros, node.name(), other.name());
+                network.cutFor(micros, other.name(), node.name());
+            }
+        }
     }
 
     /// @param apart the nodes that it was cut off from
@@ -120,11 +143,15 @@ final class WrongClock {
 
     private void change(SimulatedNode node, boolean restarts, Runnable change) {
         if (restarts && nodes.contains(node)) {
-            node.crash(chance.percent(50));
-            run.agenda.in(chance.between(5_000, 50_000), node::start);
+            restart(node, chance);
         }
         run.tell(new Event.ClockChanged());
         change.run();
+    }
+
+    private void restart(SimulatedNode node, Chance drawn) {
+        node.crash(drawn.percent(50));
+        run.agenda.in(drawn.between(5_000, 50_000), node::start);
     }
 
     private void heal(SimulatedNode one, SimulatedNode other) {

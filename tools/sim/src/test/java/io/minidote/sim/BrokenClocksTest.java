@@ -15,8 +15,10 @@ import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.state.View;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -99,6 +101,39 @@ class BrokenClocksTest {
                 }
             }
             all.addAll(reports.values());
+            return super.step(all);
+        }
+    }
+
+    @Test
+    void aReplicaThatIsCutOffReturnsToItsOwnClock() {
+        checker("right time").in(with(Feature.WRONG_CLOCKS)).notices(breaking(ForgetsVotes::new));
+    }
+
+    /// Takes the clock of a peer that has been silent for a second to be its own.
+    private static final class ForgetsVotes extends Broken {
+        private final Map<Envelope, Instant> heard = new LinkedHashMap<>();
+
+        ForgetsVotes(Subject real) {
+            super(real);
+        }
+
+        @Override
+        public List<Action> step(List<Input> inputs) {
+            var all = new ArrayList<>(inputs);
+            if (inputs.getFirst() instanceof Input.Tick(var now, var clock)) {
+                for (var input : inputs) {
+                    if (input instanceof Input.Received(Envelope(var from, var cluster, _))) {
+                        heard.put(new Envelope(from, cluster, new PeerMessage.Accused()), now);
+                    }
+                }
+                var own = new PeerMessage.TimeOfDay(clock, Optional.empty());
+                heard.forEach((peer, at) -> {
+                    if (at.plusSeconds(1).isBefore(now)) {
+                        all.add(new Input.Received(new Envelope(peer.from(), peer.cluster(), own)));
+                    }
+                });
+            }
             return super.step(all);
         }
     }

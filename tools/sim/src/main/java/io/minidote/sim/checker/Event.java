@@ -238,6 +238,9 @@ public sealed interface Event {
     /// From now on replicas may use a time that is hours wrong, or none does.
     record ClockHoursWrong(boolean isWrong) implements Event {}
 
+    /// Until the next [ClockHoursWrong], that is true of this node's clock alone.
+    record OnlyWrongClock(String node) implements Event {}
+
     /// All nodes with a clock that is hours wrong have stopped. They will return corrected.
     record WrongClocksStopped() implements Event {}
 

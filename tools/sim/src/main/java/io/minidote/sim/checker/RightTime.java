@@ -1,15 +1,25 @@
 package io.minidote.sim.checker;
 
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.state.StrongFact;
+import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
-/// A clock that was wrong leaves nothing behind once it is right.
+/// One wrong clock gives no other replica a wrong time. It gives none to its own replica either,
+/// once that has the time of a majority, however long the others are silent.
 ///
-/// Looked at: the time by which the newest view of each replica hides what has expired. A key that
+/// Looked at while one clock is hours wrong: the timestamps of new transactions, and the time of
+/// views. A clock that is the only one among its members is their majority, and ends these checks.
+///
+/// Looked at when all clocks are right again: the time by which the newest view of each replica hides what has expired. A key that
 /// is to expire later than now would be gone by a view that is ahead.
 final class RightTime extends Checker {
 
@@ -18,6 +28,15 @@ final class RightTime extends Checker {
 
     private final Map<ReplicaId, HybridTime> views = new TreeMap<>();
 
+    /// The replicas that have told a peer the right time as agreed, since their latest start.
+    private final Set<ReplicaId> agreed = new TreeSet<>();
+
+    /// The nodes whose latest view has no other member.
+    private final Set<String> alone = new TreeSet<>();
+
+    private Optional<String> wrong = Optional.empty();
+    private Instant now = Instant.EPOCH;
+
     RightTime() {
         super("right time");
     }
@@ -25,22 +44,74 @@ final class RightTime extends Checker {
     @Override
     public void on(Event event) {
         switch (event) {
-            case Event.Published(var at, var view) -> views.put(at, view.time());
+            case Event.Stepped stepped -> now = stepped.clock();
+            case Event.Started start -> agreed.remove(start.at());
+            case Event.OnlyWrongClock(var node) ->
+                    wrong = Optional.of(node).filter(it -> !alone.contains(it));
+            case Event.ClockHoursWrong _ -> wrong = Optional.empty();
+            case Event.Sent(var at, var envelope) ->
+                    WrongClocksLeaveNoTrace.timeIn(envelope.message())
+                            .flatMap(PeerMessage.TimeOfDay::agreed)
+                            .filter(this::isRight)
+                            .ifPresent(_ -> agreed.add(at));
+            case Event.Published(var at, var view) -> published(at, view);
+            case Event.Appended(var at, var tagged)
+                    when tagged.first().replica().equals(at) && isBound(at) ->
+                    check(
+                            isRight(tagged.time().instant()),
+                            "%s has the time %s at %s, and only the clock of %s is wrong",
+                            tagged.first(),
+                            tagged.time(),
+                            now,
+                            wrong.orElseThrow());
             case Event.Ended(var outcomes, _) -> {
                 var there = outcomes.stream().map(Event.Outcome::at).toList();
                 views.keySet().retainAll(there);
             }
-            case Event.ClocksRight(var now) -> views.forEach((at, time) -> compare(at, time, now));
+            case Event.ClocksRight(var end) -> views.forEach((at, time) -> compare(at, time, end));
             default -> {}
         }
     }
 
-    private void compare(ReplicaId at, HybridTime time, Instant now) {
+    /// A view without expiring keys may keep the time of its latest event, so it only must not be
+    /// ahead.
+    private void published(ReplicaId at, View view) {
+        views.put(at, view.time());
+        var members = view.membership().remaining();
+        if (!members.isEmpty() && members.stream().allMatch(it -> it.name().equals(at.name()))) {
+            alone.add(at.name());
+            wrong = wrong.filter(node -> !node.equals(at.name()));
+        } else {
+            alone.remove(at.name());
+        }
+        if (isBound(at)) {
+            check(
+                    view.time().instant().isBefore(now.plus(WrongClocksLeaveNoTrace.MARGIN)),
+                    "the view of %s has the time %s at %s, and only the clock of %s is wrong",
+                    at,
+                    view.time(),
+                    now,
+                    wrong.orElseThrow());
+        }
+    }
+
+    /// The group of strong keys has the time of its leader, which may be the wrong node.
+    private boolean isBound(ReplicaId at) {
+        return wrong.isPresent()
+                && !at.name().equals(StrongFact.GROUP_NAME)
+                && (!wrong.get().equals(at.name()) || agreed.contains(at));
+    }
+
+    private boolean isRight(Instant time) {
+        return !WrongClocksLeaveNoTrace.isHoursApart(time, now);
+    }
+
+    private void compare(ReplicaId at, HybridTime time, Instant end) {
         check(
-                !time.instant().isAfter(now.plus(ALLOWED)),
+                !time.instant().isAfter(end.plus(ALLOWED)),
                 "the view of %s has the time %s, and it is %s",
                 at,
                 time,
-                now);
+                end);
     }
 }

@@ -7,6 +7,7 @@ import io.minidote.storage.TimeTravel;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -20,7 +21,9 @@ import java.util.TreeSet;
 ///
 /// Also looked at, while the nodes with wrong clocks are down: the timestamps, the views and the
 /// status of each replica that has had no wrong report for [#SILENCE_MICROS]. A view without
-/// expiring keys may keep the time of its latest event, so it only must not be ahead.
+/// expiring keys may keep the time of its latest event, so it only must not be ahead. A replica
+/// keeps a wrong time that is behind, because a silence moves no time forward. It also keeps the
+/// time of clocks that it has never heard right, because its own clock may be the wrong one.
 public final class WrongClocksLeaveNoTrace extends Checker {
 
     /// More than drift and small jumps explain.
@@ -29,6 +32,9 @@ public final class WrongClocksLeaveNoTrace extends Checker {
     /// A peer is silent after 5 s. The rest is for the search for such peers, and a slow clock.
     public static final long SILENCE_MICROS = 6_000_000;
 
+    /// Two clocks with no greater error are within `clock.max-drift`, unless one has jumped.
+    private static final Duration SURELY_RIGHT = Duration.ofSeconds(5);
+
     private final Set<String> begunWrong = new TreeSet<>();
 
     /// The replicas that have received a wrong report since their last step. They may be frozen.
@@ -36,6 +42,12 @@ public final class WrongClocksLeaveNoTrace extends Checker {
 
     /// The time of the step after each replica's latest wrong report.
     private final Map<ReplicaId, Long> misled = new TreeMap<>();
+
+    /// The peers whose right clock each replica has heard since its latest start.
+    private final Map<ReplicaId, Set<ReplicaId>> heardRight = new TreeMap<>();
+
+    /// The replicas that keep the wrong time of silent peers.
+    private final Set<ReplicaId> outvoted = new TreeSet<>();
 
     private long micros;
     private boolean areStopped;
@@ -57,17 +69,22 @@ public final class WrongClocksLeaveNoTrace extends Checker {
                     misled.put(stepped.at(), micros);
                 }
             }
-            case Event.Received(var at, var envelope, _)
-                    when isWrong && hasWrongTime(envelope.message()) ->
-                    unread.add(at);
+            case Event.Received(var at, var envelope, _) ->
+                    timeIn(envelope.message())
+                            .ifPresent(time -> heard(at, envelope.from(), time.clock()));
             case Event.WrongClocksStopped() -> areStopped = true;
             case Event.ClockHoursWrong(var wrong) -> {
                 isWrong = wrong;
                 isCorrected = !wrong;
                 areStopped = false;
+                outvoted.clear();
             }
-            case Event.Started start when isWrong && start.recovered().isEmpty() ->
+            case Event.Started start -> {
+                heardRight.remove(start.at());
+                if (isWrong && start.recovered().isEmpty()) {
                     begunWrong.add(start.at().name());
+                }
+            }
             case Event.Appended(var at, var tagged)
                     when (isCorrected || isPastSilence(at))
                             && tagged.first().replica().equals(at)
@@ -93,21 +110,35 @@ public final class WrongClocksLeaveNoTrace extends Checker {
         }
     }
 
-    private boolean hasWrongTime(PeerMessage message) {
+    static Optional<PeerMessage.TimeOfDay> timeIn(PeerMessage message) {
         return switch (message) {
-            case PeerMessage.TimeOfDay time -> isHoursApart(time.clock(), now);
-            case PeerMessage.Report report ->
-                    report.greeting().filter(this::hasWrongTime).isPresent();
-            default -> false;
+            case PeerMessage.TimeOfDay time -> Optional.of(time);
+            case PeerMessage.Report report -> report.greeting();
+            default -> Optional.empty();
         };
     }
 
-    private static boolean isHoursApart(Instant one, Instant other) {
+    private void heard(ReplicaId at, ReplicaId from, Instant clock) {
+        var right = heardRight.computeIfAbsent(at, _ -> new TreeSet<>());
+        if (!isHoursApart(clock, now)) {
+            if (Duration.between(clock, now).abs().compareTo(SURELY_RIGHT) < 0) {
+                right.add(from);
+            }
+        } else if (isWrong) {
+            unread.add(at);
+            if (clock.isBefore(now) || !right.contains(from)) {
+                outvoted.add(at);
+            }
+        }
+    }
+
+    static boolean isHoursApart(Instant one, Instant other) {
         return Duration.between(one, other).abs().compareTo(MARGIN) >= 0;
     }
 
     private boolean isPastSilence(ReplicaId at) {
         return areStopped
+                && !outvoted.contains(at)
                 && !unread.contains(at)
                 && micros > misled.getOrDefault(at, micros) + SILENCE_MICROS;
     }
