@@ -7,7 +7,6 @@ import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Tagged;
 import io.minidote.budget.Shortage;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.SharedIds;
 import io.minidote.codec.FrameCodec;

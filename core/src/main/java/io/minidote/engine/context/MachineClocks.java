@@ -17,8 +17,9 @@ import java.util.stream.Stream;
 /// Derives the cluster's time of day from the clocks of the members' machines.
 ///
 /// **A replica keeps its time, and moves it only as far as the clocks of more than half of all
-/// members require.** A silent member counts with its last clock ([PeerClock]). So while most clocks
-/// are right, the others move no time. A silence adds no clock, and so moves no time forward.
+/// members require.** A silent member counts with its last clock ([PeerClock]). So while most
+/// clocks are right, the others move no time. A silence adds no clock, and so moves no time
+/// forward.
 ///
 /// Example: c is a day ahead of a and b. Two of three clocks are not later than noon, so all three
 /// replicas say noon. When c is cut off, it still counts the clocks of a and b. Two members whose
@@ -138,7 +139,9 @@ public final class MachineClocks {
         var time = hasAgreed ? ahead : firstTime();
         var clocks = new ArrayList<Duration>();
         clocks.add(voted);
-        peers.values().stream().filter(PeerClock::isConfirmed).forEach(it -> clocks.add(it.ahead()));
+        peers.values().stream()
+                .filter(PeerClock::isConfirmed)
+                .forEach(it -> clocks.add(it.ahead()));
         var majority = members / 2 + 1;
         if (members > 0 && clocks.size() >= majority) {
             Collections.sort(clocks);

@@ -58,7 +58,8 @@ final class PeerClock {
             ahead = own; // it has been set back meanwhile, or this report is late
         }
         // A clock that is corrected to the time of this machine needs no confirmation.
-        var confirms = confirm(reported, isConfirmed && ahead.compareTo(own) < 0 ? ahead : own, now);
+        var confirms =
+                confirm(reported, isConfirmed && ahead.compareTo(own) < 0 ? ahead : own, now);
         if (reported.compareTo(ahead) >= 0
                 || ahead.minus(reported).compareTo(BEST_FOR) > 0 && !isFar(reported.minus(own))
                 || confirms && !now.isBefore(bestAt.plus(BEST_FOR))) {
@@ -98,7 +99,9 @@ final class PeerClock {
             return;
         }
         isSilent = true;
-        if (sharedAt != null && !isFar(sharedAt.minus(own)) && ahead.minus(own).compareTo(maxDrift) > 0) {
+        if (sharedAt != null
+                && !isFar(sharedAt.minus(own))
+                && ahead.minus(own).compareTo(maxDrift) > 0) {
             ahead = own;
             agreed = Optional.empty();
         }

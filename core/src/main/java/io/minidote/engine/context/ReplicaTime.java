@@ -92,8 +92,8 @@ public final class ReplicaTime {
         replayed = HybridTime.ZERO;
     }
 
-    /// A time that has passed, by the recovered data or by the first data of a new replica. A remote
-    /// time beyond the own clock proves nothing, because either clock may be wrong.
+    /// A time that has passed, by the recovered data or by the first data of a new replica. A
+    /// remote time beyond the own clock proves nothing, because either clock may be wrong.
     private Instant latestInData(Instant clock) {
         var own = lastOwn.equals(HybridTime.ZERO) ? hybrid.last() : lastOwn;
         return (replayed.instant().isAfter(clock) ? own : own.max(replayed)).instant();

@@ -106,7 +106,9 @@ final class WrongClock {
         run.tell(new Event.ClockHoursWrong(true));
         run.tell(new Event.OnlyWrongClock(node.name()));
         if (isAtStart && nodes.size() > 1 && ofVotes.percent(30)) {
-            restart(ofVotes.pick(nodes.without(node)), ofVotes); // it forgets the time of the majority
+            restart(
+                    ofVotes.pick(nodes.without(node)),
+                    ofVotes); // it forgets the time of the majority
         }
         change(node, isAtStart, () -> node.clock().jump(isAhead ? error : error.negated()));
         var since = run.agenda.micros();

@@ -19,8 +19,9 @@ import java.util.TreeSet;
 /// Looked at while one clock is hours wrong: the timestamps of new transactions, and the time of
 /// views. A clock that is the only one among its members is their majority, and ends these checks.
 ///
-/// Looked at when all clocks are right again: the time by which the newest view of each replica hides what has expired. A key that
-/// is to expire later than now would be gone by a view that is ahead.
+/// Looked at when all clocks are right again: the time by which the newest view of each replica
+/// hides what has expired. A key that is to expire later than now would be gone by a view that is
+/// ahead.
 final class RightTime extends Checker {
 
     /// Clocks differ by some seconds from the start and run a little fast or slow.
