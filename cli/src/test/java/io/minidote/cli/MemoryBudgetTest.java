@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.client.Reply;
-import io.minidote.client.RespConnection;
 import io.minidote.programs.Cases;
 import io.minidote.programs.Child;
 import io.minidote.programs.OnlyLong;
@@ -366,7 +365,7 @@ class MemoryBudgetTest extends BudgetScenario {
                 Collections.nCopies(29, '"' + incompressible() + '"').toString().replace(" ", "");
         try (var client = node.connect(PATIENCE)) {
             client.call("JSON.SET", "k0", "$", document).orFail();
-            writeAfterALargeUpdate(client, "JSON.SET", "k1", "$", document);
+            client.call("JSON.SET", "k1", "$", document).orFail();
             var replies = new ArrayList<Reply>();
             for (var i = 2; i < 5; i++) {
                 replies.add(client.call("JSON.SET", "k" + i, "$", document));
@@ -375,14 +374,6 @@ class MemoryBudgetTest extends BudgetScenario {
             assertThat(client.call("JSON.ARRLEN", "k1").orFail().number()).isEqualTo(29);
         }
         assertWithinBudget();
-    }
-
-    /// The copies of the previous update can outlive its reply for a moment, and take the room.
-    private static void writeAfterALargeUpdate(RespConnection client, String... words) {
-        await().atMost(PATIENCE)
-                .pollDelay(Duration.ZERO)
-                .until(() -> client.call(words), it -> !it.failsWith("ERR not enough memory"))
-                .orFail();
     }
 
     /// The list leaves room for one copy of a long value, but not for two.
@@ -395,8 +386,8 @@ class MemoryBudgetTest extends BudgetScenario {
         var longest = "v".repeat(29 << 20);
         try (var client = node.connect(PATIENCE)) {
             client.call("XADD", "stream", "*", "field", longest).orFail();
-            writeAfterALargeUpdate(client, "SADD", "set", longest);
-            writeAfterALargeUpdate(client, "JSON.SET", "document", "$", "[\"" + longest + "\"]");
+            client.call("SADD", "set", longest).orFail();
+            client.call("JSON.SET", "document", "$", "[\"" + longest + "\"]").orFail();
             Reply reply;
             do {
                 reply = client.call("RPUSH", "list", longest.substring(0, 1 << 20));
