@@ -577,6 +577,9 @@
                 </executions>
             </plugin>
             <plugin>
+                <!-- This goal is not marked as thread-safe, and Maven would warn of that for each module. The modules
+                     share only its list of JDKs, which the run for this parent writes first. So .mvn/jvm.config
+                     turns the warning off. Check the mark of a new plugin yourself. -->
                 <artifactId>maven-toolchains-plugin</artifactId>
                 <version>3.3.0</version>
                 <executions>
