@@ -66,6 +66,8 @@ public enum Capability {
     FOLDS(7),
     /// A member reports a time as agreed only if most members' clocks have agreed on it.
     MAJORITY_TIME(7),
+    /// Values of the Spring starter that have only their signed form.
+    SIGNED_VALUES(7),
     /// A member tells a peer which floor it has counted for it.
     RETURNED_FLOORS(7);
 
