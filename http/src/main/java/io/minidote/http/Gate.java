@@ -6,6 +6,7 @@ import io.minidote.doors.users.Access;
 import io.minidote.doors.users.Access.KeyUse;
 import io.minidote.doors.users.LoggedInUser;
 import io.minidote.doors.users.LoginBarrier;
+import io.minidote.doors.users.StarterData;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
 import io.minidote.replica.ReplicaAccess;
@@ -236,6 +237,14 @@ final class Gate {
     /// The use of the keys of objects, as rights are defined for it.
     static List<KeyUse> uses(List<? extends Key<?, ?, ?>> objects, boolean reads, boolean writes) {
         return objects.stream().map(each -> new KeyUse(each.key(), reads, writes)).toList();
+    }
+
+    /// Also refuses the buckets of the Spring starter.
+    static void demandWritable(Bytes bucket) {
+        demandOpen(bucket);
+        if (StarterData.isIn(bucket)) {
+            throw new Problem(ProblemType.DENIED, "%s", StarterData.refusal(bucket));
+        }
     }
 
     /// Refuses the bucket with the users. It has their passwords, and only ACL may read and change

@@ -126,7 +126,7 @@ final class ObjectUpdate {
         }
         RequestMemory.takeForRequest(Price.COPY, 0, size.heap());
         keys = changes.stream().<Key<?, ?, ?>>map(Change::key).distinct().toList();
-        keys.forEach(key -> Gate.demandOpen(key.bucket()));
+        keys.forEach(key -> Gate.demandWritable(key.bucket()));
     }
 
     /// The updates in the member `updates` of the request's body.

@@ -6,7 +6,10 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.users.Access;
 import io.minidote.doors.users.Access.ChannelUse;
+import io.minidote.doors.users.StarterData;
+import io.minidote.doors.users.User;
 import io.minidote.doors.users.Users;
+import io.minidote.state.Location;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,6 +45,22 @@ public record RequestAccess(Command asked, Request request) implements Access {
     public List<ChannelUse> channels() {
         var channels = asked.fact(Fact.Channels.class);
         return channels == null ? List.of() : channels.ofWords().apply(request.from(0));
+    }
+
+    /// Whether a command would write data of the Spring starter that this user may not.
+    static boolean forgesStarterData(Command command, Request request, User user) {
+        if (command.keys().bucketBefore() == 0
+                || command.changing().isEmpty()
+                || command.reading().isPresent()
+                || request.size() < 3
+                || command.has(Trait.OF_TOOLS) && user.mayEverything()) {
+            return false;
+        }
+        var bucket = request.word(1);
+        return StarterData.isIn(bucket)
+                || command.has(Trait.OF_TOOLS)
+                        && StarterData.SIGNING_KEYS_IN_BACKUP.equals(
+                                new Location(bucket, request.word(2)));
     }
 
     /// Whether a command that names buckets names the one in which users are: it has their

@@ -8,6 +8,7 @@ import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.users.Denied;
 import io.minidote.doors.users.LoggedInUser;
+import io.minidote.doors.users.StarterData;
 import io.minidote.doors.users.User;
 import io.minidote.doors.users.UserData;
 import io.minidote.doors.users.Users;
@@ -75,6 +76,10 @@ public sealed class UserRights implements Permissions permits Login {
         }
         if (RequestAccess.isAboutUsers(command, request)) {
             return Optional.of(USERS_BUCKET);
+        }
+        if (RequestAccess.forgesStarterData(command, request, user.get())) {
+            return Optional.of(
+                    new Answer.Failure("NOPERM " + StarterData.refusal(request.word(1))));
         }
         if (!user.get().mayEverything() && !command.manner().flags().contains("no_auth")) {
             var denied = user.get().denies(new RequestAccess(command, request));

@@ -20,6 +20,7 @@ import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.data.Arrivals;
 import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.users.StarterData;
 import io.minidote.replica.Writing;
 import java.math.BigInteger;
 import java.util.List;
@@ -85,8 +86,9 @@ public final class RestoreCommands {
             return Errors.NOT_AN_INTEGER;
         }
         requireRoom(request.from(4));
+        var at = StarterData.ofBackup(request.word(1), request.word(2));
         return Portion.read(joined(request.from(4)))
-                .map(portion -> restore(writing, request.word(1), request.word(2), due, portion))
+                .map(portion -> restore(writing, at.bucket(), at.key(), due, portion))
                 .orElseGet(() ->
                         Answer.error("the data of this key is damaged, or of an unknown version"));
     }

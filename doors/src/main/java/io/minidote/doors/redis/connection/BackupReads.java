@@ -1,6 +1,7 @@
 package io.minidote.doors.redis.connection;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Iterators;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.budget.HeapFull;
@@ -8,6 +9,7 @@ import io.minidote.codec.ClockText;
 import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
+import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.pieces.Description;
@@ -21,6 +23,7 @@ import io.minidote.doors.redis.data.Lifetimes;
 import io.minidote.doors.redis.data.Payload;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.rdb.RdbValue;
+import io.minidote.doors.users.StarterData;
 import io.minidote.doors.users.Users;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.View;
@@ -185,6 +188,9 @@ public final class BackupReads {
                         Math.min(
                                 LARGEST_WHOLE,
                                 client.door().options().limits().clientOutput() / 4));
+        if (!form.equals("KEYS") && client.login().mayEverything(client.replica().view())) {
+            export.addSigningKeys();
+        }
         askedAt = System.nanoTime();
         open = export;
         return export.begin();
@@ -235,9 +241,24 @@ public final class BackupReads {
             return !bucket.equals(Upgrade.BUCKET) && !bucket.equals(Users.BUCKET);
         }
 
+        /// Without them, another cluster could not read the values of the Spring starter. Below
+        /// their level those values are also unsigned, and an earlier release may get the backup.
+        void addSigningKeys() {
+            var view = views.get();
+            var entry = StarterData.SIGNING_KEYS_IN_BACKUP;
+            var stored = StarterData.ofBackup(entry.bucket(), entry.key());
+            if (Capability.SIGNED_VALUES.isIn(view.level())
+                    && view.read(stored.object(GrowOnlySet.TYPE)).exists()) {
+                bucket = entry.bucket();
+                waiting.add(Map.entry(entry.key(), List.of(GrowOnlySet.TYPE)));
+            }
+        }
+
         Answer begin() {
             var view = views.get();
-            keysLeft = buckets.stream().mapToLong(each -> view.bucket(each).count()).sum();
+            keysLeft =
+                    waiting.size()
+                            + buckets.stream().mapToLong(each -> view.bucket(each).count()).sum();
             return Answer.many(
                     Answer.bulk(ClockText.print(view.membership().abridged(view.clock()))),
                     Answer.number(keysLeft));
@@ -343,7 +364,8 @@ public final class BackupReads {
         }
 
         private <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(DataType<S, O, E> type) {
-            return new Payload.Item<>(type, views.get().read(new Key<>(bucket, key, type)));
+            return new Payload.Item<>(
+                    type, views.get().read(StarterData.ofBackup(bucket, key).object(type)));
         }
 
         /// An object with only the value if operations can create it; otherwise the whole object.
