@@ -540,6 +540,7 @@
                             <includes>
                                 <include>src/*/java/**/*.java</include>
                                 <include>examples/*/src/*/java/**/*.java</include>
+                                <include>scenarios/src/*/java/**/*.java</include>
                             </includes>
                             <googleJavaFormat>
                                 <version>${google.java.format.version}</version>

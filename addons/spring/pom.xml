@@ -87,7 +87,7 @@
             <scope>provided</scope>
         </dependency>
         <dependency>
-            <!-- Cached values and attributes of sessions as JSON. -->
+            <!-- Values that are not Serializable, and those of release 0.7. -->
             <groupId>tools.jackson.core</groupId>
             <artifactId>jackson-databind</artifactId>
             <optional>true</optional>
@@ -100,7 +100,7 @@
             <optional>true</optional>
         </dependency>
         <dependency>
-            <!-- Its modules for Jackson, for logins in sessions. -->
+            <!-- The registry of logins, and its modules for Jackson. -->
             <groupId>org.springframework.security</groupId>
             <artifactId>spring-security-core</artifactId>
             <version>${spring-security.version}</version>

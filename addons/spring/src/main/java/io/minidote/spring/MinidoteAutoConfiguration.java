@@ -30,8 +30,14 @@ public class MinidoteAutoConfiguration {
     @ConditionalOnMissingBean(Minidote.class)
     static class ConfiguredNode {
 
-        @Bean(destroyMethod = "close")
-        Minidote minidote(ConfigurableApplicationContext context) throws IOException {
+        @Bean
+        static NodeCloser minidoteCloser() {
+            return new NodeCloser();
+        }
+
+        @Bean(destroyMethod = "")
+        Minidote minidote(ConfigurableApplicationContext context, NodeCloser closer)
+                throws IOException {
             var settings = new SpringSettings(context.getEnvironment());
             var configuration = settings.configuration();
             var classes = context.getClassLoader();
@@ -43,7 +49,7 @@ public class MinidoteAutoConfiguration {
             }
             if (!settings.isInMemory()) {
                 PortWarnings.check(configuration);
-                return Minidote.open(configuration);
+                return closer.add(Minidote.open(configuration));
             }
             // A test overrides the properties of a cluster with this one switch.
             var alone =
@@ -53,7 +59,7 @@ public class MinidoteAutoConfiguration {
                             .with(Setting.WRITE_SITES, 1)
                             .with(Setting.STRONG_VOTERS, List.of());
             PortWarnings.check(alone);
-            return Minidote.inMemory(alone);
+            return closer.add(Minidote.inMemory(alone));
         }
 
         @Bean(destroyMethod = "close")

@@ -178,8 +178,9 @@ class CacheTest {
                     keys.forEach(key ->
                             assertThat(cache.get(key, Integer.class)).isEqualTo(keys.indexOf(key)));
                     assertThat(cache.get(new SimpleKey(new int[] {1}, 2))).isNotNull();
-                    assertThatThrownBy(() -> cache.get(new Object()))
-                            .hasMessageContaining("toString");
+                    var withoutText = new Object();
+                    cache.put(withoutText, 1);
+                    assertThat(cache.get(withoutText)).isNull();
                     cache.put("none", null);
                     assertThat(requireNonNull(cache.get("none")).get()).isNull();
                 });
@@ -342,15 +343,16 @@ class CacheTest {
     }
 
     @Test
-    void aProgramWithoutJacksonLearnsItsChoices() {
+    void aProgramWithoutJacksonCachesSerializableValues() {
         Programs.inMemory()
                 .withUserConfiguration(OnlyCaching.class)
                 .withClassLoader(new FilteredClassLoader("tools.jackson", "com.fasterxml"))
-                .run(context ->
-                        assertThat(context)
-                                .getFailure()
-                                .hasMessageContainingAll(
-                                        "spring-boot-starter-json", "Codec<Object>"));
+                .run(context -> {
+                    products(context).put("tea", List.of(1L));
+                    assertThat(products(context).get("tea", Object.class)).isEqualTo(List.of(1L));
+                    products(context).put("tea", new Product("tea", 1));
+                    assertThat(products(context).get("tea")).isNull();
+                });
     }
 
     private interface Scene {

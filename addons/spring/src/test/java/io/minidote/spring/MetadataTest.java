@@ -35,7 +35,7 @@ class MetadataTest {
                         property(
                                 "minidote.trusted-packages",
                                 TEXTS,
-                                "further packages whose classes may be in caches and web sessions",
+                                "further packages whose classes may be in the unsigned JSON of release 0.7",
                                 null),
                         property(
                                 "minidote.cache.time-to-live",

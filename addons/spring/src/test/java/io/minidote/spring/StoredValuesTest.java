@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.minidote.api.Codec;
 import io.minidote.base.Bytes;
 import io.minidote.spring.values.StoredValues;
+import java.io.Serializable;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
@@ -22,11 +23,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -209,8 +210,6 @@ class StoredValuesTest {
                 lacking,
                 values -> {
                     samples.forEach(sample -> assertThat(copy(values, sample)).isEqualTo(sample));
-                    assertThatThrownBy(() -> values.encode(EnumSet.of(TimeUnit.DAYS)))
-                            .hasMessageContaining("java.util.concurrent.TimeUnit is not trusted");
                     var escaped =
                             "{\"value\":[\"java.util.EnumSet\\u003c java.util.concurrent.TimeUnit >\",[]]}";
                     assertThat(values.decode(Bytes.of(escaped), "a value")).isEmpty();
@@ -271,17 +270,53 @@ class StoredValuesTest {
                             assertThat(values.decode(Bytes.of(form.formatted(file)), "a value"))
                                     .isEmpty());
                     assertThat(file).doesNotExist();
-                    assertThatThrownBy(() -> values.encode(List.of(new AtomicLong(1))))
-                            .hasMessageContainingAll("AtomicLong", "minidote.trusted-packages");
                 });
     }
 
     @Test
-    void otherPackagesCanBeTrusted() {
+    void unsignedJsonMayNameFurtherPackages() {
+        var json = Bytes.of("{\"value\":[\"java.util.concurrent.atomic.AtomicLong\",1]}");
+        Programs.inMemory()
+                .run(context ->
+                        assertThat(StoredValues.of(context).decode(json, "a value")).isEmpty());
         Programs.inMemory("minidote.trusted-packages[0]=java.util.concurrent.atomic")
                 .run(context ->
-                        assertThat(copy(StoredValues.of(context), new AtomicLong(1)))
+                        assertThat(StoredValues.of(context).decode(json, "a value").orElseThrow())
                                 .hasToString("1"));
+    }
+
+    record Sorted(Set<String> names) {}
+
+    record Task(Runnable step) {}
+
+    static final class Link implements Serializable {
+        @Nullable Link next;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tools.jackson", "com.fasterxml.jackson.databind"})
+    void aValueThatWouldChangeIsRefused(String lacking) {
+        var chain = new Link();
+        for (var i = 0; i < 600; i++) {
+            var head = new Link();
+            head.next = chain;
+            chain = head;
+        }
+        var cycle = new Item("tea", Size.SMALL, new ArrayList<>());
+        cycle.extras().add(cycle);
+        var samples =
+                List.of(
+                        new Sorted(new TreeSet<>(String.CASE_INSENSITIVE_ORDER)),
+                        List.of(new Task(() -> {})),
+                        new Object[] {Thread.currentThread()},
+                        cycle,
+                        chain);
+        withValues(
+                lacking,
+                values ->
+                        samples.forEach(sample ->
+                                assertThatThrownBy(() -> values.encode(sample))
+                                        .hasMessageContaining("can't be stored and read again")));
     }
 
     static class OwnCodec {

@@ -1,5 +1,9 @@
 package io.minidote.spring;
 
+import static io.minidote.spring.Sessions.change;
+import static io.minidote.spring.Sessions.find;
+import static io.minidote.spring.Sessions.saveNew;
+import static io.minidote.spring.Sessions.sessions;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -21,7 +25,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,8 +33,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.mock.web.MockFilterChain;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
-import org.springframework.session.Session;
-import org.springframework.session.SessionRepository;
 
 class WebSessionTest {
 
@@ -45,7 +46,7 @@ class WebSessionTest {
     @Test
     void attributesMergeSeparately() {
         atBothSites((sites, kiel, oslo) -> {
-            var id = create(kiel, Map.of("language", "de", "theme", "light", "coupon", "TEA"));
+            var id = saveNew(kiel, Map.of("language", "de", "theme", "light", "coupon", "TEA"));
             sites.cut();
             change(kiel, id, session -> session.setAttribute("language", "no"));
             change(kiel, id, session -> session.removeAttribute("coupon"));
@@ -63,7 +64,7 @@ class WebSessionTest {
     @Test
     void aLogoutWinsOverALaterChangeAtAnotherSite() {
         atBothSites((sites, kiel, oslo) -> {
-            var id = create(kiel, Map.of("user", "ada"));
+            var id = saveNew(kiel, Map.of("user", "ada"));
             sites.cut();
             sessions(kiel).deleteById(id);
             change(oslo, id, session -> session.setAttribute("user", "ada"));
@@ -78,7 +79,7 @@ class WebSessionTest {
     void aLogoutWinsOverARunningRequest() {
         alone.run(context -> {
             for (var changesId : List.of(false, true)) {
-                var id = create(context, Map.of("user", "ada"));
+                var id = saveNew(context, Map.of("user", "ada"));
                 var running = find(context, id);
                 sessions(context).deleteById(id);
                 running.setAttribute("theme", "dark");
@@ -94,7 +95,7 @@ class WebSessionTest {
     @Test
     void aNewIdTakesTheAttributesAndEndsTheOldOne() {
         alone.run(context -> {
-            var id = create(context, Map.of("theme", "dark"));
+            var id = saveNew(context, Map.of("theme", "dark"));
             var session = find(context, id);
             var newId = session.changeSessionId();
             sessions(context).save(session);
@@ -107,7 +108,7 @@ class WebSessionTest {
     void sessionsExpire() {
         alone.withPropertyValues("server.servlet.session.timeout=600")
                 .run(context -> {
-                    var id = create(context, Map.of());
+                    var id = saveNew(context, Map.of());
                     var stored = context.getBean(Minidote.class).lifetime("spring-sessions", id);
                     assertThat(find(context, id).getMaxInactiveInterval()).hasMinutes(10);
                     assertThat(stored.expires().orElseThrow())
@@ -124,6 +125,13 @@ class WebSessionTest {
                     assertThat(stored.expires()).isEmpty();
 
                     change(context, id, session -> session.setMaxInactiveInterval(Duration.ZERO));
+                    assertThat(find(context, id).getMaxInactiveInterval()).isZero();
+                    assertThat(stored.expires()).isEmpty();
+
+                    change(
+                            context,
+                            id,
+                            session -> session.setMaxInactiveInterval(Duration.ofNanos(1)));
                     assertThat(sessions(context).findById(id)).isNull();
                 });
     }
@@ -202,7 +210,7 @@ class WebSessionTest {
     void usersOfAFullNodeCanReadAndLogOut(@TempDir Path folder) {
         program.withPropertyValues("minidote.data.dir=" + folder)
                 .run(context -> {
-                    var id = create(context, Map.of("user", "ada"));
+                    var id = saveNew(context, Map.of("user", "ada"));
                     // Only removals are accepted.
                     context.getBean(Minidote.class).node().eviction().setLogFull(true);
                     var later = Instant.now().plusSeconds(1);
@@ -271,29 +279,7 @@ class WebSessionTest {
         }
     }
 
-    private static String create(ApplicationContext context, Map<String, Object> attributes) {
-        var session = sessions(context).createSession();
-        attributes.forEach(session::setAttribute);
-        sessions(context).save(session);
-        return session.getId();
-    }
-
     private static String clockOf(MockHttpServletResponse response) {
         return requireNonNull(response.getCookie(CLOCK)).getValue();
-    }
-
-    private static Session find(ApplicationContext context, String id) {
-        return requireNonNull(sessions(context).findById(id));
-    }
-
-    private static void change(ApplicationContext context, String id, Consumer<Session> change) {
-        var session = find(context, id);
-        change.accept(session);
-        sessions(context).save(session);
-    }
-
-    @SuppressWarnings("unchecked") // the repository gets only its own sessions back
-    private static SessionRepository<Session> sessions(ApplicationContext context) {
-        return context.getBean(SessionRepository.class);
     }
 }

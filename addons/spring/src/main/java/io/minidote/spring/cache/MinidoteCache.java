@@ -1,48 +1,36 @@
 package io.minidote.spring.cache;
 
-import io.minidote.api.Database;
 import io.minidote.api.Minidote;
 import io.minidote.api.NotDone;
-import io.minidote.api.Transaction;
+import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
-import io.minidote.crdt.Deletions;
-import io.minidote.crdt.Expiry;
-import io.minidote.crdt.Key;
-import io.minidote.crdt.StringValue;
-import io.minidote.replica.Change;
+import io.minidote.spring.store.Store;
 import io.minidote.spring.values.StoredValues;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Gatherers;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.cache.support.AbstractValueAdaptingCache;
 import org.springframework.cache.support.NullValue;
 
-/// A cache whose entries are the strings of one bucket.
-///
-/// An eviction is a deletion that wins over concurrent puts. A clear can't delete the keys that
-/// have not arrived yet. So a counter counts the clears, and an entry begins with the count that
-/// its writer saw. The entry is valid while the count is the same: then its writer has seen every
-/// clear that the reader has.
+/// A cache that never fails its method. If it can't use a key, a value or the node, it has no
+/// entry.
 final class MinidoteCache extends AbstractValueAdaptingCache {
 
-    static final String BUCKET_PREFIX = "spring-cache:";
+    /// The first byte of an entry's content.
+    private static final Bytes NULL = Bytes.copyOf(new byte[] {0});
 
-    /// The bucket of the counters. It lacks the prefix, so they are never evicted.
-    private static final String CLEARS = "spring-cache-clears";
-
-    /// The count of clears, and a byte that is 0 for a cached null.
-    private static final int HEADER = Long.BYTES + 1;
-
-    private static final int KEYS_AT_ONCE = 500;
+    private static final Bytes VALUE = Bytes.copyOf(new byte[] {1});
 
     /// The thread that completes a future may be an event loop, which must not wait for the disk.
     private static final Executor ELSEWHERE = Thread::startVirtualThread;
@@ -50,22 +38,25 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
     private static final Logger LOG = LoggerFactory.getLogger(MinidoteCache.class);
 
     private final String name;
-    private final Bytes bucket;
-    private final Minidote db;
+    private final Store store;
     private final StoredValues values;
-    private final Duration timeToLive;
+    private final CacheEntries entries;
+    private final OwedRemovals owed;
     private final KeyLocks locks = new KeyLocks();
 
-    /// Whether a full node has refused to count a clear. Until it is counted, no entry is valid.
-    private volatile boolean owesClear;
+    /// The asynchronous loads that later callers may join.
+    private final Map<Bytes, CompletableFuture<?>> loads = new ConcurrentHashMap<>();
 
-    MinidoteCache(String name, Minidote db, StoredValues values, Duration timeToLive) {
+    /// The kinds of problems that are in the log.
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
+    MinidoteCache(String name, Store store, StoredValues values, Duration timeToLive) {
         super(true);
         this.name = name;
-        this.db = db;
+        this.store = store;
         this.values = values;
-        this.timeToLive = timeToLive;
-        bucket = Bytes.of(BUCKET_PREFIX + name);
+        entries = new CacheEntries(store, name, timeToLive);
+        owed = new OwedRemovals(store, entries);
     }
 
     @Override
@@ -75,124 +66,122 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
     @Override
     public Minidote getNativeCache() {
-        return db;
+        return store.db();
     }
+
+    // --- reading
 
     @Override
     protected @Nullable Object lookup(Object key) {
-        if (!settleClear()) {
-            return null;
-        }
-        // A session records the use of the key.
-        var stored =
-                db.session().read(new Key<>(bucket, CacheKeys.of(key), StringValue.TYPE)).value();
-        if (stored.length() < HEADER || stored.asBuffer().getLong() != clears(db)) {
-            return null;
-        }
-        return stored.at(Long.BYTES) == 0
-                ? NullValue.INSTANCE
-                : values.decode(
-                                stored.slice(HEADER, stored.length()),
-                                "an entry of the cache " + name)
-                        .orElse(null);
+        return place(key).flatMap(this::find).orElse(null);
     }
 
-    private long clears(Database source) {
-        return source.counter(CLEARS, name).value();
+    private Optional<Object> find(Bytes place) {
+        try {
+            return owed.settle() ? entries.read(place).flatMap(this::decode) : Optional.empty();
+        } catch (NotDone notServing) {
+            return Optional.empty();
+        }
     }
 
-    /// An entry that is too large, or for which the node has no room, counts as evicted at once.
+    private Optional<Object> decode(Bytes content) {
+        return content.startsWith(NULL)
+                ? Optional.of(NullValue.INSTANCE)
+                : values.decodeCached(
+                        content.slice(1, content.length()), "an entry of the cache " + name);
+    }
+
+    /// A look-up that completes later would make Spring call the method on another thread.
+    @Override
+    public @Nullable CompletableFuture<?> retrieve(Object key) {
+        var present = get(key);
+        return present == null ? null : CompletableFuture.completedFuture(present);
+    }
+
+    // --- writing
+
     @Override
     public void put(Object key, @Nullable Object value) {
-        var place = CacheKeys.of(key);
-        var _ = settleClear();
+        place(key).ifPresent(place -> put(place, value));
+    }
+
+    /// A value that is not stored must still replace the older one.
+    private void put(Bytes place, @Nullable Object value) {
+        loads.remove(place);
         try {
-            db.update(entry(place, value, clears(db)));
-        } catch (NotDone.OutOfMemory | NotDone.NoRoom full) {
-            LOG.debug("a value of the cache {} is not stored: {}", name, full.getMessage());
-            db.update(List.of(removal(place)));
-        } catch (NotDone.Refused tooLarge) {
-            db.update(List.of(removal(place)));
-            LOG.warn("a value of the cache {} is not stored: {}", name, tooLarge.getMessage());
+            if (owed.settle()) {
+                if (!store(value, content -> entries.put(place, content))) {
+                    entries.remove(place);
+                }
+                return;
+            }
+        } catch (NotDone refused) {
+            LOG.debug("an entry of the cache {} is removed later: {}", name, refused.getMessage());
         }
+        owed.addEviction(place);
     }
 
-    private Change<?, ?, ?> removal(Bytes place) {
-        return new Change<>(
-                new Key<>(bucket, place, StringValue.TYPE), new StringValue.Operation.Reset());
-    }
-
-    private List<Change<?, ?, ?>> entry(Bytes place, @Nullable Object value, long clears) {
-        var content = value == null ? Bytes.EMPTY : values.encode(value);
-        var stored =
-                ByteBuffer.allocate(HEADER + content.length())
-                        .putLong(clears)
-                        .put((byte) (value == null ? 0 : 1))
-                        .put(content.asBuffer());
-        return List.of(
-                new Change<>(
-                        new Key<>(bucket, place, StringValue.TYPE),
-                        new StringValue.Operation.Assign(Bytes.copyOf(stored.array()))),
-                new Change<>(
-                        new Key<>(bucket, place, Expiry.TYPE),
-                        timeToLive.isZero()
-                                ? new Expiry.Operation.Reset()
-                                : new Expiry.Operation.ExpireAt(
-                                        Instant.now().plus(timeToLive).toEpochMilli())));
+    /// @return whether the value was accepted
+    private boolean store(@Nullable Object value, Consumer<Bytes> update) {
+        try {
+            update.accept(value == null ? NULL : ByteWriter.joined(VALUE, values.encode(value)));
+            return true;
+        } catch (IllegalArgumentException | NotDone.Refused unfit) {
+            report("a value", value, unfit);
+        } catch (NotDone refused) {
+            LOG.debug("a value of the cache {} is not stored: {}", name, refused.getMessage());
+        }
+        return false;
     }
 
     /// Atomic among the threads of this program.
     @Override
     public @Nullable ValueWrapper putIfAbsent(Object key, @Nullable Object value) {
-        try (var _ = locks.take(CacheKeys.of(key))) {
-            var present = get(key);
+        var place = place(key).orElse(null);
+        if (place == null) {
+            return null;
+        }
+        try (var _ = locks.take(place)) {
+            var present = find(place).orElse(null);
             if (present == null) {
-                put(key, value);
+                put(place, value);
             }
-            return present;
+            return toValueWrapper(present);
         }
     }
+
+    // --- loading
 
     /// One thread of this program loads a missing value, and the others wait for it.
     @Override
-    @SuppressWarnings("unchecked") // the caller knows the type of its entries
     public <T> @Nullable T get(Object key, Callable<T> loader) {
-        var present = get(key);
-        if (present == null) {
-            try (var _ = locks.take(CacheKeys.of(key))) {
-                present = get(key);
-                if (present == null) {
-                    return load(key, loader);
+        var place = place(key).orElse(null);
+        if (place == null) {
+            return call(key, loader);
+        }
+        var present = find(place);
+        if (present.isEmpty()) {
+            try (var _ = locks.take(place)) {
+                present = find(place);
+                if (present.isEmpty()) {
+                    return load(place, key, loader);
                 }
             }
         }
-        return (T) present.get();
+        return value(present.get());
     }
 
-    /// The transaction begins before the load, so an eviction during the load is concurrent with
-    /// the put, and wins.
-    private <T> @Nullable T load(Object key, Callable<T> loader) {
-        Transaction transaction;
+    private <T> @Nullable T load(Bytes place, Object key, Callable<T> loader) {
+        var load = new Load(place);
+        T value;
         try {
-            transaction = db.transaction();
-        } catch (NotDone.Busy tooManyLoads) {
-            return call(key, loader);
+            value = call(key, loader);
+        } catch (RuntimeException | Error failed) {
+            load.abandon();
+            throw failed;
         }
-        try (transaction) {
-            var clears = clears(transaction);
-            var place = CacheKeys.of(key); // the loader may change its arguments
-            var value = call(key, loader);
-            try {
-                transaction.update(entry(place, value, clears));
-                transaction.commit();
-            } catch (NotDone failed) {
-                LOG.warn(
-                        "a loaded value of the cache {} is not stored: {}",
-                        name,
-                        failed.getMessage());
-            }
-            return value;
-        }
+        load.finish(value);
+        return value;
     }
 
     private static <T> @Nullable T call(Object key, Callable<T> loader) {
@@ -203,63 +192,167 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
         }
     }
 
+    /// The loader runs on the caller's thread, which has the user and the locale.
     @Override
-    public CompletableFuture<?> retrieve(Object key) {
-        return CompletableFuture.<@Nullable ValueWrapper>supplyAsync(() -> get(key), ELSEWHERE);
+    @SuppressWarnings({"unchecked", "NullAway"}) // the caller knows the type, which may have null
+    public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
+        var place = place(key).orElse(null);
+        if (place == null) {
+            return loader.get();
+        }
+        var present = find(place);
+        if (present.isPresent()) {
+            return CompletableFuture.completedFuture(value(present.get()));
+        }
+        var result = new CompletableFuture<T>();
+        var running = loads.putIfAbsent(place, result);
+        if (running != null) {
+            return (CompletableFuture<T>) running.copy();
+        }
+        var _ = result.whenComplete((_, _) -> loads.remove(place, result));
+        find(place) // another load may have just ended
+                .ifPresentOrElse(
+                        stored -> result.complete(value(stored)),
+                        () -> begin(place, loader, result));
+        return result.copy();
     }
 
-    @Override
-    @SuppressWarnings("NullAway") // the future has null if the loader's has
-    public <T> CompletableFuture<T> retrieve(Object key, Supplier<CompletableFuture<T>> loader) {
-        var result = new CompletableFuture<T>();
-        ELSEWHERE.execute(() -> {
-            try {
-                result.complete(get(key, () -> loader.get().join()));
-            } catch (ValueRetrievalException failed) {
-                result.completeExceptionally(failed.getCause());
-            } catch (RuntimeException | Error failed) {
-                result.completeExceptionally(failed);
-            }
-        });
-        return result;
+    private <T> void begin(
+            Bytes place, Supplier<CompletableFuture<T>> loader, CompletableFuture<T> result) {
+        var load = new Load(place);
+        CompletableFuture<T> loaded;
+        try {
+            loaded = loader.get();
+        } catch (RuntimeException | Error failed) {
+            loaded = CompletableFuture.failedFuture(failed);
+        }
+        var ended =
+                loaded.whenCompleteAsync(
+                        (value, failure) -> {
+                            if (failure == null) {
+                                load.finish(value);
+                            } else {
+                                load.abandon();
+                            }
+                        },
+                        loaded.isDone() ? Runnable::run : ELSEWHERE);
+        var _ =
+                ended.whenComplete((value, failure) -> {
+                    if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                });
     }
+
+    /// One load with its ticket. Without a ticket it stores nothing.
+    private final class Load {
+        private final Bytes place;
+        private final Optional<Bytes> ticket;
+
+        Load(Bytes place) {
+            this.place = place;
+            ticket = takeTicket();
+        }
+
+        private Optional<Bytes> takeTicket() {
+            try {
+                return owed.settle() ? entries.takeTicket(place, unreadable()) : Optional.empty();
+            } catch (NotDone refused) {
+                return Optional.empty();
+            }
+        }
+
+        /// An entry that this instance can't read is in the way.
+        private Optional<Bytes> unreadable() {
+            return entries.read(place).filter(content -> decode(content).isEmpty());
+        }
+
+        void finish(@Nullable Object value) {
+            if (ticket.isPresent()
+                    && !store(
+                            value,
+                            content -> entries.redeem(place, ticket.get(), Optional.of(content)))) {
+                abandon();
+            }
+        }
+
+        void abandon() {
+            try {
+                ticket.ifPresent(own -> entries.redeem(place, own, Optional.empty()));
+            } catch (NotDone refused) {
+                LOG.debug("a ticket of the cache {} stays: {}", name, refused.getMessage());
+            }
+        }
+    }
+
+    // --- removing
 
     @Override
     public void evict(Object key) {
-        db.update(new Key<>(bucket, CacheKeys.of(key), Deletions.TYPE), Deletions.Operation.DELETE);
+        place(key)
+                .ifPresent(place -> {
+                    loads.remove(place);
+                    remove(() -> entries.evict(List.of(place)), () -> owed.addEviction(place));
+                });
     }
 
-    /// The count makes the entries invalid. Their removal only frees the memory, and comes first,
-    /// because a full node refuses all other updates.
+    @Override
+    public boolean evictIfPresent(Object key) {
+        var wasPresent = lookup(key) != null;
+        evict(key);
+        return wasPresent;
+    }
+
     @Override
     public void clear() {
-        try (var keys = db.keys(bucket, Bytes.EMPTY)) {
-            keys.<Change<?, ?, ?>>map(this::removal)
-                    .gather(Gatherers.windowFixed(KEYS_AT_ONCE))
-                    .forEach(db::update);
-        }
-        countClear();
+        loads.clear();
+        remove(entries::clear, owed::addClear);
     }
 
-    private synchronized void countClear() {
+    @Override
+    public boolean invalidate() {
+        var hadEntries = !entries.isEmpty();
+        clear();
+        return hadEntries;
+    }
+
+    /// @throws NotDone.Stopped because that removal would be lost
+    private void remove(Runnable now, Runnable later) {
         try {
-            db.counter(CLEARS, name).increment(1);
-            owesClear = false;
-        } catch (NotDone.OutOfMemory | NotDone.NoRoom full) {
-            LOG.debug("a clear of the cache {} is counted later: {}", name, full.getMessage());
-            owesClear = true;
+            if (store.serves() || store.hasStopped()) {
+                now.run();
+                return;
+            }
+        } catch (NotDone.Stopped stopped) {
+            throw stopped;
+        } catch (NotDone refused) {
+            LOG.debug("a removal from the cache {} is repeated: {}", name, refused.getMessage());
+        }
+        later.run();
+    }
+
+    // --- keys and values
+
+    private Optional<Bytes> place(Object key) {
+        try {
+            return Optional.of(CacheKeys.of(key));
+        } catch (IllegalArgumentException unfit) {
+            report("a key", key, unfit);
+            return Optional.empty();
         }
     }
 
-    /// Tries again to count a clear, and returns whether all are counted.
-    private boolean settleClear() {
-        if (owesClear) {
-            synchronized (this) {
-                if (owesClear) {
-                    countClear();
-                }
-            }
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // the caller knows the type
+    private <T> @Nullable T value(Object stored) {
+        return (T) fromStoreValue(stored);
+    }
+
+    /// Logs a problem once for each class.
+    private void report(String part, @Nullable Object object, RuntimeException problem) {
+        if (reported.add(part + (object == null ? "" : object.getClass().getName()))) {
+            LOG.warn("the cache {} skips {}: {}", name, part, problem.getMessage());
         }
-        return !owesClear;
     }
 }

@@ -40,10 +40,12 @@ final class ClockFilter extends OncePerRequestFilter implements Ordered {
     private static final String UNKNOWN_CLUSTER = "0";
 
     private final Minidote db;
+    private final CookieRules rules;
     private final Semaphore waiting = new Semaphore(MAX_WAITING);
 
-    ClockFilter(Minidote db) {
+    ClockFilter(Minidote db, CookieRules rules) {
         this.db = db;
+        this.rules = rules;
     }
 
     /// Around the loading and saving of the session.
@@ -168,15 +170,8 @@ final class ClockFilter extends OncePerRequestFilter implements Ordered {
             others.removeIf(header -> header.startsWith(COOKIE + "="));
             var cookie =
                     ResponseCookie.from(COOKIE, cluster() + "." + ClockText.print(clock))
-                            .path(
-                                    request.getContextPath().isEmpty()
-                                            ? "/"
-                                            : request.getContextPath())
-                            .httpOnly(true)
-                            .sameSite("Lax")
-                            .secure(request.isSecure())
                             .maxAge(LIFETIME);
-            response.setHeader(HttpHeaders.SET_COOKIE, cookie.build().toString());
+            response.setHeader(HttpHeaders.SET_COOKIE, rules.apply(cookie, request).toString());
             others.forEach(header -> response.addHeader(HttpHeaders.SET_COOKIE, header));
         }
     }

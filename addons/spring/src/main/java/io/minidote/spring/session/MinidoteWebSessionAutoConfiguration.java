@@ -3,7 +3,6 @@ package io.minidote.spring.session;
 import io.minidote.api.Minidote;
 import io.minidote.spring.MinidoteAutoConfiguration;
 import io.minidote.spring.values.StoredValues;
-import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -15,10 +14,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplicat
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
+import org.springframework.security.core.session.SessionRegistry;
 import org.springframework.session.SessionIdGenerator;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.UuidSessionIdGenerator;
 import org.springframework.session.config.annotation.web.http.EnableSpringHttpSession;
+import org.springframework.session.security.SpringSessionBackedSessionRegistry;
 
 /// Keeps the sessions of a servlet application in the node, if it has Spring Session without
 /// another store.
@@ -57,13 +60,23 @@ public class MinidoteWebSessionAutoConfiguration {
                 minidote,
                 StoredValues.of(context),
                 ids.getIfAvailable(UuidSessionIdGenerator::getInstance),
-                // A servlet container reads 0 as no timeout, and Spring Session as an immediate
-                // one.
-                timeout.isZero() ? Duration.ofSeconds(-1) : timeout);
+                timeout,
+                new SessionListeners(context));
     }
 
     @Bean
-    ClockFilter minidoteClockFilter(Minidote minidote) {
-        return new ClockFilter(minidote);
+    ClockFilter minidoteClockFilter(Minidote minidote, Environment environment) {
+        return new ClockFilter(minidote, CookieRules.of(environment));
+    }
+
+    /// Spring Security's own registry would count the logins of each instance separately.
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(SessionRegistry.class)
+    static class Logins {
+        @Bean
+        @ConditionalOnMissingBean
+        SessionRegistry minidoteSessionRegistry(WebSessions sessions) {
+            return new SpringSessionBackedSessionRegistry<>(sessions);
+        }
     }
 }

@@ -1,110 +1,140 @@
 package io.minidote.spring.session;
 
+import io.minidote.spring.values.StoredValues;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.springframework.session.MapSession;
 import org.springframework.session.Session;
+import org.springframework.session.SessionIdGenerator;
 
 /// One request's copy of a session, with a record of its changes. The threads of an asynchronous
 /// request may share it.
 final class WebSession implements Session {
 
-    private final MapSession content;
+    /// The parts that all sessions of a repository share.
+    record Parts(StoredValues values, SessionIdGenerator ids, Observer observer) {}
+
+    /// Learns of the changes that the program makes.
+    interface Observer {
+        void idChanged(WebSession session, String formerId);
+
+        void attributeChanged(
+                WebSession session, String name, @Nullable Object previous, @Nullable Object value);
+    }
+
+    private final Parts parts;
+    private final Instant created;
+    private volatile String id;
+    private volatile Instant accessed;
+    private volatile Duration timeout;
 
     /// The id under which the session is stored; null for a new session.
-    @Nullable String storedId;
+    volatile @Nullable String storedId;
 
-    final Set<String> changedAttributes = new HashSet<>();
+    // These three belong to the session's lock.
+    final SessionAttributes attributes;
     boolean hasNewTimeout;
     boolean hasNewAccess;
 
-    WebSession(MapSession content, @Nullable String storedId) {
-        this.content = content;
-        this.storedId = storedId;
+    /// A new session.
+    WebSession(Parts parts, Duration timeout) {
+        this.parts = parts;
+        this.timeout = timeout;
+        id = parts.ids().generate();
+        created = Instant.now();
+        accessed = created;
+        attributes = new SessionAttributes(parts.values(), Map.of());
+        hasNewTimeout = true;
     }
 
-    boolean isChanged() {
-        return hasNewAccess || hasNewContent();
+    WebSession(Parts parts, StoredSession stored) {
+        this.parts = parts;
+        id = stored.id();
+        storedId = stored.id();
+        created = stored.created();
+        accessed = stored.accessed();
+        timeout = stored.timeout();
+        attributes = new SessionAttributes(parts.values(), stored.attributes());
     }
 
-    boolean hasNewContent() {
-        return !getId().equals(storedId) || hasNewTimeout || !changedAttributes.isEmpty();
-    }
-
-    void markSaved() {
-        storedId = getId();
-        changedAttributes.clear();
-        hasNewTimeout = false;
-        hasNewAccess = false;
-    }
-
-    @Override
-    public synchronized String getId() {
-        return content.getId();
-    }
-
-    @Override
-    public synchronized String changeSessionId() {
-        return content.changeSessionId();
+    /// As in a servlet container, a timeout of 0 is none.
+    Instant end() {
+        return timeout.isPositive() ? accessed.plus(timeout) : Instant.MAX;
     }
 
     @Override
-    @SuppressWarnings("TypeParameterUnusedInFormals") // Spring's signature
+    public String getId() {
+        return id;
+    }
+
+    @Override
+    public String changeSessionId() {
+        var next = parts.ids().generate();
+        String former;
+        synchronized (this) {
+            former = id;
+            id = next;
+        }
+        parts.observer().idChanged(this, former);
+        return next;
+    }
+
+    @Override
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // Spring's signature
     public synchronized <T> @Nullable T getAttribute(String name) {
-        return content.getAttribute(name);
+        return (T) attributes.get(name);
     }
 
     @Override
     public synchronized Set<String> getAttributeNames() {
-        return content.getAttributeNames();
+        return attributes.names();
     }
 
     @Override
-    public synchronized void setAttribute(String name, @Nullable Object value) {
-        content.setAttribute(name, value);
-        changedAttributes.add(name);
-    }
-
-    @Override
-    public synchronized void removeAttribute(String name) {
-        if (content.getAttribute(name) != null) {
-            content.removeAttribute(name);
-            changedAttributes.add(name);
+    public void setAttribute(String name, @Nullable Object value) {
+        Object previous;
+        synchronized (this) {
+            previous = attributes.set(name, value);
         }
+        parts.observer().attributeChanged(this, name, previous, value);
     }
 
     @Override
-    public synchronized Instant getCreationTime() {
-        return content.getCreationTime();
+    public void removeAttribute(String name) {
+        setAttribute(name, null);
+    }
+
+    @Override
+    public Instant getCreationTime() {
+        return created;
     }
 
     @Override
     public synchronized void setLastAccessedTime(Instant time) {
-        content.setLastAccessedTime(time);
+        accessed = time;
         hasNewAccess = true;
     }
 
     @Override
-    public synchronized Instant getLastAccessedTime() {
-        return content.getLastAccessedTime();
+    public Instant getLastAccessedTime() {
+        return accessed;
     }
 
     @Override
-    public synchronized void setMaxInactiveInterval(Duration timeout) {
-        content.setMaxInactiveInterval(timeout);
+    public synchronized void setMaxInactiveInterval(Duration interval) {
+        timeout = interval;
         hasNewTimeout = true;
     }
 
     @Override
-    public synchronized Duration getMaxInactiveInterval() {
-        return content.getMaxInactiveInterval();
+    public Duration getMaxInactiveInterval() {
+        return timeout;
     }
 
     @Override
-    public synchronized boolean isExpired() {
-        return content.isExpired();
+    public boolean isExpired() {
+        return !Instant.now().isBefore(end());
     }
 }

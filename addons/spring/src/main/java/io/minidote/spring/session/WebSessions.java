@@ -3,184 +3,239 @@ package io.minidote.spring.session;
 import io.minidote.api.Minidote;
 import io.minidote.api.NotDone;
 import io.minidote.base.Bytes;
-import io.minidote.crdt.Deletions;
-import io.minidote.crdt.Expiry;
-import io.minidote.crdt.Field;
-import io.minidote.crdt.Key;
-import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
+import io.minidote.spring.store.Store;
+import io.minidote.spring.store.Store.Copies;
 import io.minidote.spring.values.StoredValues;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.springframework.session.MapSession;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.session.FindByIndexNameSessionRepository;
 import org.springframework.session.SessionIdGenerator;
-import org.springframework.session.SessionRepository;
 
-/// Stores each session as a map with a field for each attribute. A save writes only the changed
-/// fields, so concurrent requests keep each other's changes.
+/// Spring Session's repository over [StoredSession]s.
 ///
-/// A logout is a deletion that wins over concurrent saves. Only the first save writes the field
-/// `created`, and a map without it is no session. So a later save can't bring the session back.
-final class WebSessions implements SessionRepository<WebSession> {
+/// New content waits for the configured copies. A logout waits for them if it can, but takes effect
+/// here in any case.
+final class WebSessions
+        implements FindByIndexNameSessionRepository<WebSession>, SmartLifecycle, DisposableBean {
 
-    private static final Bytes BUCKET = Bytes.of("spring-sessions");
+    /// Spring Security's registry ends a session by this attribute.
+    private static final String ENDED =
+            "org.springframework.session.security.SpringSessionBackedSessionInformation.EXPIRED";
 
-    // The times are in milliseconds.
-    private static final String CREATED = "created";
-    private static final String ACCESSED = "accessed";
-    private static final String TIMEOUT = "timeout";
-    private static final String ATTRIBUTE = "attribute:";
-
-    /// A key outlives its session by this time, so that a request which began in time can save.
-    private static final Duration GRACE = Duration.ofMinutes(5);
-
-    private final Minidote db;
-    private final StoredValues values;
-    private final SessionIdGenerator ids;
+    private final Store store;
     private final Duration timeout;
+    private final SessionFollower follower;
+    private final SessionChanges changes;
+    private final SessionEvents events;
+    private final WebSession.Parts parts;
+    private final UserIndex users;
 
-    WebSessions(Minidote db, StoredValues values, SessionIdGenerator ids, Duration timeout) {
-        this.db = db;
-        this.values = values;
-        this.ids = ids;
+    WebSessions(
+            Minidote db,
+            StoredValues values,
+            SessionIdGenerator ids,
+            Duration timeout,
+            SessionListeners listeners) {
         this.timeout = timeout;
+        store = new Store(db);
+        follower = new SessionFollower(store);
+        changes = new SessionChanges(store, follower::wake);
+        events = new SessionEvents(store, listeners, this::open, changes);
+        parts = new WebSession.Parts(values, ids, events);
+        users = new UserIndex(store, parts);
     }
 
     @Override
     public WebSession createSession() {
-        var content = new MapSession(ids);
-        content.setMaxInactiveInterval(timeout);
-        return new WebSession(content, null);
+        var session = new WebSession(parts, timeout);
+        events.created(session);
+        return session;
+    }
+
+    // --- reading
+
+    /// An expired session is not deleted: another site may have extended it.
+    @Override
+    public @Nullable WebSession findById(String id) {
+        return read(id).map(this::open).orElse(null);
+    }
+
+    private Optional<StoredSession> read(String id) {
+        var stored = new StoredSession(id, store.db().read(StoredSession.key(id)));
+        return stored.exists() && !stored.isExpired() && !stored.isRevokedIn(store.view())
+                ? Optional.of(stored)
+                : Optional.empty();
+    }
+
+    private WebSession open(StoredSession stored) {
+        return new WebSession(parts, stored);
     }
 
     @Override
-    public @Nullable WebSession findById(String id) {
-        var stored = read(id);
-        if (number(stored, CREATED).isEmpty()) {
-            return null;
-        }
-        var content = new MapSession(id);
-        content.setSessionIdGenerator(ids);
-        content.setCreationTime(Instant.ofEpochMilli(number(stored, CREATED).orElseThrow()));
-        content.setLastAccessedTime(Instant.ofEpochMilli(number(stored, ACCESSED).orElse(0)));
-        content.setMaxInactiveInterval(Duration.ofMillis(number(stored, TIMEOUT).orElse(0)));
-        if (content.isExpired()) {
-            return null; // no deletion: another site may have extended it
-        }
-        for (var field : stored.names()) {
-            var name = field.key().text();
-            if (name.startsWith(ATTRIBUTE)) {
-                values.decode(stored.get(field(name)).value(), "the session's " + name)
-                        .ifPresent(value ->
-                                content.setAttribute(name.substring(ATTRIBUTE.length()), value));
+    public Map<String, WebSession> findByIndexNameAndIndexValue(String index, String user) {
+        var found = new HashMap<String, WebSession>();
+        if (PRINCIPAL_NAME_INDEX_NAME.equals(index)) {
+            for (var id : users.find(user)) {
+                read(id).ifPresent(stored -> found.put(id, open(stored)));
             }
         }
-        return new WebSession(content, id);
+        return found;
     }
+
+    // --- writing
 
     @Override
     public void save(WebSession session) {
         synchronized (session) {
-            if (!session.isChanged()) {
+            var attributes = session.attributes.changes();
+            var storedId = session.storedId;
+            var hasNewForm = !session.getId().equals(storedId) || session.hasNewTimeout;
+            if (!hasNewForm && !session.hasNewAccess && attributes.values().isEmpty()) {
                 return;
             }
-            var storedId = session.storedId;
-            var stored = storedId == null ? RecursiveResetMap.EMPTY : read(storedId);
-            if (storedId == null || number(stored, CREATED).isPresent()) {
-                try {
-                    db.update(changes(session, stored));
-                } catch (NotDone.OutOfMemory | NotDone.NoRoom | NotDone.NoReplicas refused) {
-                    // A request that only reads succeeds, but does not extend its session.
-                    if (session.hasNewContent()) {
-                        throw refused;
-                    }
-                }
-                session.markSaved();
+            var save =
+                    new StoredSession.Save(
+                            session.getId(),
+                            storedId == null
+                                    ? Optional.of(session.getCreationTime())
+                                    : Optional.empty(),
+                            session.getLastAccessedTime(),
+                            session.hasNewTimeout
+                                    ? Optional.of(session.getMaxInactiveInterval())
+                                    : Optional.empty(),
+                            attributes.values());
+            var news = new HashMap<>(attributes.values());
+            news.keySet().removeAll(attributes.repeated());
+            write(Objects.requireNonNullElse(storedId, save.id()), save, hasNewForm, news);
+            session.storedId = save.id();
+            session.hasNewTimeout = false;
+            session.hasNewAccess = false;
+            session.attributes.markSaved(attributes);
+        }
+        events.saved(session);
+    }
+
+    /// If the node refuses the save, it still gets the changes that may be a logout. A request that
+    /// has no others succeeds.
+    ///
+    /// @param hasNewForm whether the session, its id or its timeout is new
+    /// @param news the attributes that have changed
+    private void write(
+            String id,
+            StoredSession.Save save,
+            boolean hasNewForm,
+            Map<String, Optional<Bytes>> news) {
+        var bytes =
+                save.attributes().values().stream()
+                        .flatMap(Optional::stream)
+                        .mapToLong(Bytes::length)
+                        .sum();
+        try {
+            var copies = hasNewForm || !news.isEmpty() ? Copies.CONFIGURED : Copies.NONE;
+            update(id, copies, bytes, stored -> stored.changes(save));
+        } catch (NotDone.OutOfMemory
+                | NotDone.NoRoom
+                | NotDone.NoReplicas
+                | NotDone.Unknown refused) {
+            var endings = new HashMap<>(news);
+            endings.entrySet()
+                    .removeIf(change ->
+                            change.getValue().isPresent() && !change.getKey().equals(ENDED));
+            if (!endings.isEmpty()) {
+                update(id, Copies.NONE, 0, stored -> stored.changes(endings));
+            }
+            if (hasNewForm || endings.size() < news.size()) {
+                throw refused;
             }
         }
     }
 
-    /// @param stored the session as it is now, with the changes of other requests
-    private List<Change<?, ?, ?>> changes(WebSession session, RecursiveResetMap stored) {
-        var id = session.getId();
-        var changes = new ArrayList<Change<?, ?, ?>>();
-        var storedId = session.storedId;
-        if (storedId == null) {
-            changes.add(
-                    assignment(id, CREATED, Bytes.of(session.getCreationTime().toEpochMilli())));
-        } else if (!storedId.equals(id)) {
-            for (var field : stored.names()) {
-                var name = field.key().text();
-                changes.add(assignment(id, name, stored.get(field(name)).value()));
-            }
-            changes.add(deletion(storedId));
+    /// The running request may have changed the id without saving it.
+    @Override
+    public void deleteById(String id) {
+        var session = events.unsaved(id).or(() -> read(id).map(this::open));
+        if (session.isEmpty()) {
+            logOut(id);
+            return;
         }
-        for (var name : session.changedAttributes) {
-            var value = session.getAttribute(name);
-            changes.add(
-                    value == null
-                            ? new Change<>(
-                                    key(id),
-                                    new RecursiveResetMap.Operation.Remove(
-                                            List.of(field(ATTRIBUTE + name))))
-                            : assignment(id, ATTRIBUTE + name, values.encode(value)));
+        var storedId = session.get().storedId;
+        events.delete(
+                session.get(),
+                () -> {
+                    if (storedId != null) {
+                        logOut(storedId);
+                    }
+                });
+    }
+
+    private void logOut(String id) {
+        // A single node has no concurrent requests to revoke.
+        var isAlone = store.view().membership().members().size() == 1;
+        Function<StoredSession, List<Change<?, ?, ?>>> deletion =
+                stored -> List.of(stored.deletion());
+        try {
+            updateHereAtLeast(id, isAlone ? deletion : StoredSession::logout);
+        } catch (NotDone.OutOfMemory | NotDone.NoRoom full) {
+            updateHereAtLeast(id, deletion);
         }
-        var accessed =
-                Math.max(
-                        session.getLastAccessedTime().toEpochMilli(),
-                        number(stored, ACCESSED).orElse(0));
-        changes.add(assignment(id, ACCESSED, Bytes.of(accessed)));
-        var millis = session.getMaxInactiveInterval().toMillis();
-        if (storedId == null || session.hasNewTimeout) {
-            changes.add(assignment(id, TIMEOUT, Bytes.of(millis)));
-        } else {
-            millis = number(stored, TIMEOUT).orElse(millis);
+    }
+
+    private void updateHereAtLeast(
+            String id, Function<StoredSession, List<Change<?, ?, ?>>> choice) {
+        try {
+            update(id, Copies.CONFIGURED, 0, choice);
+        } catch (NotDone.NoReplicas | NotDone.Unknown lacksCopies) {
+            update(id, Copies.NONE, 0, choice);
         }
-        changes.add(
-                new Change<>(
-                        new Key<>(BUCKET, Bytes.of(id), Expiry.TYPE),
-                        millis < 0
-                                ? new Expiry.Operation.Persist()
-                                : new Expiry.Operation.ExpireAt(
-                                        accessed + millis + GRACE.toMillis())));
-        return changes;
+    }
+
+    private void update(
+            String id,
+            Copies copies,
+            long bytes,
+            Function<StoredSession, List<Change<?, ?, ?>>> choice) {
+        store.update(
+                copies,
+                bytes,
+                writing ->
+                        choice.apply(new StoredSession(id, writing.read(StoredSession.key(id)))));
+    }
+
+    // --- life cycle
+
+    @Override
+    public void start() {
+        follower.start(events, users);
     }
 
     @Override
-    public void deleteById(String id) {
-        db.update(List.of(deletion(id)));
+    public void stop() {
+        follower.stop();
     }
 
-    private RecursiveResetMap read(String id) {
-        return db.read(key(id));
+    @Override
+    public boolean isRunning() {
+        return follower.isRunning();
     }
 
-    private static OptionalLong number(RecursiveResetMap stored, String name) {
-        return stored.get(field(name)).value().integer();
+    /// Before the web server starts, and until it has stopped.
+    @Override
+    public int getPhase() {
+        return 0;
     }
 
-    private static Change<?, ?, ?> assignment(String id, String name, Bytes value) {
-        var change = field(name).change(new StringValue.Operation.Assign(value));
-        return new Change<>(key(id), new RecursiveResetMap.Operation.Update(change));
-    }
-
-    private static Change<?, ?, ?> deletion(String id) {
-        return new Change<>(
-                new Key<>(BUCKET, Bytes.of(id), Deletions.TYPE), Deletions.Operation.DELETE);
-    }
-
-    private static Key<RecursiveResetMap, RecursiveResetMap.Operation, RecursiveResetMap.Effect>
-            key(String id) {
-        return new Key<>(BUCKET, Bytes.of(id), RecursiveResetMap.TYPE);
-    }
-
-    private static Field<StringValue, StringValue.Operation, StringValue.Effect> field(
-            String name) {
-        return new Field<>(Bytes.of(name), StringValue.TYPE);
+    @Override
+    public void destroy() {
+        changes.close();
+        users.close();
     }
 }

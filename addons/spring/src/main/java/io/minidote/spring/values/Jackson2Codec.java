@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.BeanDescription;
+import com.fasterxml.jackson.databind.DeserializationConfig;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JavaType;
@@ -17,10 +18,13 @@ import com.fasterxml.jackson.databind.SerializationConfig;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.MapperConfig;
+import com.fasterxml.jackson.databind.deser.ValueInstantiator;
+import com.fasterxml.jackson.databind.deser.ValueInstantiators;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
+import com.fasterxml.jackson.databind.type.TypeFactory;
 import io.minidote.api.Codec;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -28,6 +32,7 @@ import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -40,15 +45,18 @@ final class Jackson2Codec extends TypedJson {
 
     private final JsonMapper mapper;
 
-    static Codec<Object> of(Pattern trusted) {
-        return new Jackson2Codec(trusted);
+    static List<Codec<Object>> styles(Pattern trusted, ClassLoader classes) {
+        return List.of(
+                new Jackson2Codec(ANY_CLASS, classes, true),
+                new Jackson2Codec(trusted, classes, false));
     }
 
     @SuppressWarnings("removal") // Spring Security 6 has only these modules
-    private Jackson2Codec(Pattern trusted) {
+    private Jackson2Codec(Pattern trusted, ClassLoader classes, boolean onlyFields) {
         super(trusted);
-        mapper =
+        var builder =
                 JsonMapper.builder()
+                        .typeFactory(TypeFactory.defaultInstance().withClassLoader(classes))
                         .findAndAddModules()
                         .addModule(keys())
                         .addMixIn(Throwable.class, ThrowableForm.class)
@@ -58,17 +66,25 @@ final class Jackson2Codec extends TypedJson {
                         .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
                         .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS)
                         .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
-                        .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-                        .build();
+                        .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID);
+        if (onlyFields) {
+            builder.disable(MapperFeature.USE_ANNOTATIONS)
+                    .enable(MapperFeature.PROPAGATE_TRANSIENT_MARKER)
+                    .visibility(PropertyAccessor.GETTER, Visibility.NONE)
+                    .visibility(PropertyAccessor.IS_GETTER, Visibility.NONE)
+                    .visibility(PropertyAccessor.SETTER, Visibility.NONE)
+                    .addModule(new Allocation());
+        }
+        mapper = builder.build();
         var types =
                 BasicPolymorphicTypeValidator.builder()
                         .allowIfSubType(trusted)
                         .allowIfSubType(new SecurityClasses());
         mapper.activateDefaultTyping(
                 types.build(), ObjectMapper.DefaultTyping.NON_FINAL, JsonTypeInfo.As.PROPERTY);
-        var classes = Jackson2Codec.class.getClassLoader();
-        if (ClassUtils.isPresent(
-                "org.springframework.security.jackson2.SecurityJackson2Modules", classes)) {
+        if (!onlyFields
+                && ClassUtils.isPresent(
+                        "org.springframework.security.jackson2.SecurityJackson2Modules", classes)) {
             mapper.registerModules(SecurityJackson2Modules.getModules(classes));
             removeMixInsOfViews();
         }
@@ -124,6 +140,40 @@ final class Jackson2Codec extends TypedJson {
                                 return type.isJavaLangObject() ? new KeyWriter() : usual;
                             }
                         });
+    }
+
+    /// Creates the objects of classes without a constructor for JSON.
+    private static final class Allocation extends SimpleModule {
+        @Override
+        public void setupModule(SetupContext context) {
+            context.addValueInstantiators(
+                    new ValueInstantiators.Base() {
+                        @Override
+                        public ValueInstantiator findValueInstantiator(
+                                DeserializationConfig config,
+                                BeanDescription description,
+                                ValueInstantiator usual) {
+                            var type = description.getBeanClass();
+                            return lacksConstructor(type) ? new Allocator(type) : usual;
+                        }
+                    });
+        }
+    }
+
+    private static final class Allocator extends ValueInstantiator.Base {
+        Allocator(Class<?> type) {
+            super(type);
+        }
+
+        @Override
+        public boolean canCreateUsingDefault() {
+            return true;
+        }
+
+        @Override
+        public Object createUsingDefault(DeserializationContext context) {
+            return allocate(getValueClass());
+        }
     }
 
     private final class KeyWriter extends JsonSerializer<Object> {

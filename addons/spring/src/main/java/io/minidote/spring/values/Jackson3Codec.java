@@ -12,12 +12,14 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.springframework.security.jackson.SecurityJacksonModules;
 import org.springframework.util.ClassUtils;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonToken;
 import tools.jackson.databind.BeanDescription;
 import tools.jackson.databind.DefaultTyping;
+import tools.jackson.databind.DeserializationConfig;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JavaType;
@@ -28,10 +30,13 @@ import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.cfg.EnumFeature;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.ValueInstantiators;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.jsontype.BasicPolymorphicTypeValidator;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.ValueSerializerModifier;
+import tools.jackson.databind.type.TypeFactory;
 
 /// JSON by the Jackson of Boot 4. The mapper is not the program's: that one may hide fields from
 /// web clients.
@@ -39,15 +44,18 @@ final class Jackson3Codec extends TypedJson {
 
     private final JsonMapper mapper;
 
-    static Codec<Object> of(Pattern trusted) {
-        return new Jackson3Codec(trusted);
+    static List<Codec<Object>> styles(Pattern trusted, ClassLoader classes) {
+        return List.of(
+                new Jackson3Codec(ANY_CLASS, classes, true),
+                new Jackson3Codec(trusted, classes, false));
     }
 
-    private Jackson3Codec(Pattern trusted) {
+    private Jackson3Codec(Pattern trusted, ClassLoader classes, boolean onlyFields) {
         super(trusted);
         var types = BasicPolymorphicTypeValidator.builder().allowIfSubType(trusted);
         var builder =
                 JsonMapper.builder()
+                        .typeFactory(TypeFactory.createDefaultInstance().withClassLoader(classes))
                         .findAndAddModules()
                         .addModule(keys())
                         .addMixIn(Throwable.class, ThrowableForm.class)
@@ -66,8 +74,17 @@ final class Jackson3Codec extends TypedJson {
         for (var type : List.of(ZonedDateTime.class, OffsetDateTime.class)) {
             builder.withConfigOverride(type, rules -> rules.setFormat(asText));
         }
-        var classes = Jackson3Codec.class.getClassLoader();
-        if (ClassUtils.isPresent(
+        if (onlyFields) {
+            builder.disable(MapperFeature.USE_ANNOTATIONS)
+                    .enable(MapperFeature.PROPAGATE_TRANSIENT_MARKER)
+                    .disable(MapperFeature.DETECT_PARAMETER_NAMES)
+                    .disable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+                    .changeDefaultVisibility(rules ->
+                            rules.withGetterVisibility(Visibility.NONE)
+                                    .withIsGetterVisibility(Visibility.NONE)
+                                    .withSetterVisibility(Visibility.NONE))
+                    .addModule(new Allocation());
+        } else if (ClassUtils.isPresent(
                 "org.springframework.security.jackson.SecurityJacksonModules", classes)) {
             builder.addModules(SecurityJacksonModules.getModules(classes, types));
         }
@@ -114,6 +131,39 @@ final class Jackson3Codec extends TypedJson {
                                 return type.isJavaLangObject() ? new KeyWriter() : usual;
                             }
                         });
+    }
+
+    /// Creates the objects of classes without a constructor for JSON.
+    private static final class Allocation extends SimpleModule {
+        @Override
+        public void setupModule(SetupContext context) {
+            context.addValueInstantiators(
+                    new ValueInstantiators.Base() {
+                        @Override
+                        public @Nullable ValueInstantiator findValueInstantiator(
+                                DeserializationConfig config,
+                                BeanDescription.Supplier description) {
+                            var type = description.getBeanClass();
+                            return lacksConstructor(type) ? new Allocator(type) : null;
+                        }
+                    });
+        }
+    }
+
+    private static final class Allocator extends ValueInstantiator.Base {
+        Allocator(Class<?> type) {
+            super(type);
+        }
+
+        @Override
+        public boolean canCreateUsingDefault() {
+            return true;
+        }
+
+        @Override
+        public Object createUsingDefault(DeserializationContext context) {
+            return allocate(getValueClass());
+        }
     }
 
     private final class KeyWriter extends ValueSerializer<Object> {

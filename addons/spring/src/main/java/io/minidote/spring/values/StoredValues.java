@@ -1,15 +1,22 @@
 package io.minidote.spring.values;
 
 import io.minidote.api.Codec;
+import io.minidote.api.Minidote;
+import io.minidote.api.NotDone;
 import io.minidote.base.Bytes;
+import io.minidote.node.Setting;
+import io.minidote.spring.store.Store;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackages;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -18,16 +25,14 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /// Converts objects of any class to bytes: by the program's bean `minidoteValueCodec`, or else as
-/// JSON with the names of the classes.
-///
-/// Every client that may write to the database can choose those names. So only harmless classes and
-/// those of trusted packages are created.
+/// [SignedValues].
 public final class StoredValues {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoredValues.class);
 
     private static final String BEAN = "minidoteValueCodec";
 
+    /// Unsigned JSON may name these classes, and those of trusted packages.
     private static final String HARMLESS =
             "java\\.lang\\.(Object|String|Boolean|Character|Byte|Short|Integer|Long|Float|Double)"
                     + "|java\\.(time\\.\\w+|math\\.Big\\w+|net\\.URI|sql\\.(Date|Time|Timestamp))"
@@ -36,33 +41,57 @@ public final class StoredValues {
                     + "|org\\.springframework\\.(util\\.LinkedMultiValueMap|web\\.servlet\\.FlashMap)"
                     + "|org\\.springframework\\.security\\.[\\w.]+Exception";
 
-    private final Codec<Object> codec;
+    private final ValueFormat format;
 
-    private StoredValues(Codec<Object> codec) {
-        this.codec = codec;
+    private StoredValues(ValueFormat format) {
+        this.format = format;
     }
 
-    /// @throws IllegalStateException if the program has neither a codec nor Jackson
-    @SuppressWarnings("unchecked") // a wrong codec fails at its first value
     public static StoredValues of(ApplicationContext context) {
-        return new StoredValues(
-                context.containsBean(BEAN) ? context.getBean(BEAN, Codec.class) : json(context));
+        var node = context.getBean(Minidote.class).node();
+        return of(context, () -> node.view().level());
     }
 
-    private static Codec<Object> json(ApplicationContext context) {
-        var classes = context.getClassLoader();
+    /// @param level the format level that every member accepts
+    @SuppressWarnings("unchecked") // a wrong codec fails at its first value
+    public static StoredValues of(ApplicationContext context, IntSupplier level) {
+        return new StoredValues(
+                context.containsBean(BEAN)
+                        ? new ValueFormat.OfProgram(context.getBean(BEAN, Codec.class))
+                        : signed(context, level));
+    }
+
+    /// All classes come from the context's loader. That of a thread may be another, as with
+    /// DevTools.
+    private static ValueFormat signed(ApplicationContext context, IntSupplier level) {
+        var db = context.getBean(Minidote.class);
+        var classes =
+                Objects.requireNonNullElse(
+                        context.getClassLoader(), StoredValues.class.getClassLoader());
+        var styles = jsonStyles(trusted(context), classes);
+        var json = new CheckedJson(styles, classes);
+        var beans = (ConfigurableListableBeanFactory) context.getAutowireCapableBeanFactory();
+        var standIns = new StandIns(beans, json);
+        var limit = db.node().configuration().get(Setting.LIMIT_VALUE);
+        return new SignedValues(
+                new Signatures(new Store(db)),
+                level,
+                standIns,
+                new Serialisation(standIns, classes, limit),
+                json,
+                styles.isEmpty() ? Optional.empty() : Optional.of(styles.getLast()));
+    }
+
+    /// JSON of the fields, and JSON of the properties; none without Jackson.
+    private static List<Codec<Object>> jsonStyles(Pattern trusted, ClassLoader classes) {
         // Under Boot 3, minidote-http brings a Jackson 3 whose annotations are too old for beans.
         var isBoot3 = String.valueOf(SpringBootVersion.getVersion()).startsWith("3.");
         if (!isBoot3 && ClassUtils.isPresent("tools.jackson.databind.ObjectMapper", classes)) {
-            return Jackson3Codec.of(trusted(context));
+            return Jackson3Codec.styles(trusted, classes);
         }
-        if (ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", classes)) {
-            return Jackson2Codec.of(trusted(context));
-        }
-        throw new IllegalStateException(
-                "Minidote stores cached values and web sessions as JSON: add the dependency"
-                        + " spring-boot-starter-json, or a Codec<Object> as the bean minidoteValueCodec. With"
-                        + " spring.cache.type=simple, caches stay in a local map");
+        return ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", classes)
+                ? Jackson2Codec.styles(trusted, classes)
+                : List.of();
     }
 
     /// The names of the classes that may be created, and of arrays of them.
@@ -86,22 +115,28 @@ public final class StoredValues {
         return Pattern.compile("\\[+[ZBCSIJFD]|(\\[+L)?(" + HARMLESS + own + ");?");
     }
 
-    /// Also reads the bytes back: a class that can only be written would silently lose its values.
-    ///
-    /// @throws IllegalArgumentException if the value can't be written or read
+    /// @throws IllegalArgumentException if the value would not come back as it is
+    /// @throws NotDone if the node can't store the key for signatures
     public Bytes encode(Object value) {
         try {
-            var bytes = codec.encode(value);
-            var stored = Bytes.copyOf(bytes);
-            codec.decode(bytes);
-            return stored;
-        } catch (IOException | RuntimeException failed) {
+            return Bytes.copyOf(format.write(value));
+        } catch (NotDone refused) {
+            throw refused;
+        } catch (IOException | RuntimeException | StackOverflowError failed) {
             throw new IllegalArgumentException(
-                    ("a %s can't be stored and read again. If it has classes of other packages, name"
-                                    + " them in minidote.trusted-packages; for another format than JSON, define a"
-                                    + " Codec<Object> as the bean minidoteValueCodec. The cause: %s")
-                            .formatted(value.getClass().getName(), failed.getMessage()),
+                    ("a %s can't be stored and read again: %s. Make its classes Serializable, or"
+                                    + " define a Codec<Object> as the bean minidoteValueCodec")
+                            .formatted(value.getClass().getName(), failed),
                     failed);
+        }
+    }
+
+    /// Bytes that change when the object does; empty if it can't be stored.
+    public Bytes content(Object value) {
+        try {
+            return Bytes.copyOf(format.content(value));
+        } catch (IOException | RuntimeException | StackOverflowError unwritable) {
+            return Bytes.EMPTY;
         }
     }
 
@@ -109,9 +144,21 @@ public final class StoredValues {
     ///
     /// @param owner names the value in the log
     public Optional<Object> decode(Bytes bytes, String owner) {
+        return decode(bytes, owner, false);
+    }
+
+    /// The same for a value that can be computed again. It also counts as missing if it is
+    /// doubtful.
+    public Optional<Object> decodeCached(Bytes bytes, String owner) {
+        return decode(bytes, owner, true);
+    }
+
+    private Optional<Object> decode(Bytes bytes, String owner, boolean isDisposable) {
         try {
-            return Optional.of(codec.decode(bytes.toArray()));
-        } catch (IOException | RuntimeException failed) {
+            return Optional.of(format.read(bytes.toArray(), isDisposable));
+        } catch (NotDone notServing) {
+            throw notServing;
+        } catch (IOException | RuntimeException | LinkageError | StackOverflowError failed) {
             LOG.warn("{} can't be read, and counts as missing: {}", owner, failed.getMessage());
             return Optional.empty();
         }

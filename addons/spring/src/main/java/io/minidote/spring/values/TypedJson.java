@@ -5,12 +5,19 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.minidote.api.Codec;
 import java.io.IOException;
+import java.lang.reflect.Modifier;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.objenesis.Objenesis;
+import org.springframework.objenesis.SpringObjenesis;
 
 /// JSON with the names of the classes: the rules that both generations of Jackson share.
+///
+/// It has two styles. That of the fields ignores getters, setters and annotations. That of the
+/// properties uses them, and is the JSON of release 0.7.
 abstract class TypedJson implements Codec<Object> {
 
     /// Gives a value the declared type `Object`, so that Jackson writes the name of its class.
@@ -49,12 +56,31 @@ abstract class TypedJson implements Codec<Object> {
         }
     }
 
+    /// Signed JSON needs no list of trusted classes.
+    static final Pattern ANY_CLASS = Pattern.compile(".*");
+
+    private static final Objenesis WITHOUT_CONSTRUCTOR = new SpringObjenesis();
+
     private static final Pattern BETWEEN_CLASSES = Pattern.compile("[<>,]");
 
     private final Pattern trusted;
 
     TypedJson(Pattern trusted) {
         this.trusted = trusted;
+    }
+
+    /// Whether Jackson fills the fields of a class, but has no constructor to begin with.
+    static boolean lacksConstructor(Class<?> type) {
+        return !Shapes.isOfJdk(type)
+                && !type.isRecord()
+                && !type.isEnum()
+                && !Modifier.isAbstract(type.getModifiers())
+                && Arrays.stream(type.getDeclaredConstructors())
+                        .noneMatch(constructor -> constructor.getParameterCount() == 0);
+    }
+
+    static Object allocate(Class<?> type) {
+        return WITHOUT_CONSTRUCTOR.newInstance(type);
     }
 
     abstract Holder read(byte[] json) throws IOException;

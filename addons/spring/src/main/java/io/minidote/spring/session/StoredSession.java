@@ -1,0 +1,254 @@
+package io.minidote.spring.session;
+
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.StringValue;
+import io.minidote.replica.Change;
+import io.minidote.spring.store.Store;
+import io.minidote.state.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.springframework.session.FindByIndexNameSessionRepository;
+
+/// A session as it is stored: a map with a field for each attribute. A save writes only the changed
+/// fields, so concurrent requests keep each other's changes.
+///
+/// A logout is a deletion that wins over concurrent saves. Only the first save writes the field
+/// `created`, and a map without it is no session. So a later save can't bring the session back.
+///
+/// A concurrent change of the id would escape that deletion. So a logged-in session keeps its first
+/// id in the field `login`, and a logout leaves a *revocation* under that id.
+record StoredSession(String id, RecursiveResetMap map) {
+
+    static final Bytes BUCKET = Bytes.of("spring-sessions");
+    private static final Bytes REVOCATIONS = Bytes.of("spring-sessions-revoked");
+
+    /// The attributes that name the user.
+    static final List<String> OF_USER =
+            List.of(
+                    FindByIndexNameSessionRepository.PRINCIPAL_NAME_INDEX_NAME,
+                    "SPRING_SECURITY_CONTEXT");
+
+    // The times are in milliseconds.
+    private static final String CREATED = "created";
+    private static final String ACCESSED = "accessed";
+    private static final String TIMEOUT = "timeout";
+    private static final String FORMER_ID = "former";
+    private static final String LOGIN = "login";
+    private static final String ATTRIBUTE = "attribute:";
+
+    /// Stands for the timeout 0, which is none. Release 0.7 reads a stored 0 as an immediate one.
+    private static final long ZERO_TIMEOUT = -1;
+
+    /// A key outlives its session by this time, so that a request which began in time can save.
+    private static final Duration GRACE = Duration.ofMinutes(5);
+
+    /// A revocation reaches the other side of a partition that is shorter than this.
+    private static final Duration REVOCATION_LIFE = Duration.ofDays(7);
+
+    /// The changes of one save.
+    ///
+    /// @param created the time of creation, for the first save
+    /// @param attributes an empty value removes its attribute
+    record Save(
+            String id,
+            Optional<Instant> created,
+            Instant accessed,
+            Optional<Duration> timeout,
+            Map<String, Optional<Bytes>> attributes) {}
+
+    static Key<RecursiveResetMap, RecursiveResetMap.Operation, RecursiveResetMap.Effect> key(
+            String id) {
+        return new Key<>(BUCKET, Bytes.of(id), RecursiveResetMap.TYPE);
+    }
+
+    // --- reading
+
+    static StoredSession in(View view, String id) {
+        return new StoredSession(id, view.read(key(id)));
+    }
+
+    boolean isRevokedIn(View view) {
+        return revocation().filter(key -> view.read(key).exists()).isPresent();
+    }
+
+    boolean exists() {
+        return number(CREATED).isPresent();
+    }
+
+    Instant created() {
+        return Instant.ofEpochMilli(number(CREATED).orElse(0));
+    }
+
+    Instant accessed() {
+        return Instant.ofEpochMilli(number(ACCESSED).orElse(0));
+    }
+
+    Duration timeout() {
+        var millis = number(TIMEOUT).orElse(0);
+        return millis == ZERO_TIMEOUT ? Duration.ZERO : Duration.ofMillis(millis);
+    }
+
+    /// The time at which it expires without a further request.
+    Instant end() {
+        var millis = number(TIMEOUT).orElse(0);
+        return millis < 0 ? Instant.MAX : accessed().plusMillis(millis);
+    }
+
+    boolean isExpired() {
+        return !Instant.now().isBefore(end());
+    }
+
+    /// The id before the latest change of it.
+    Optional<String> formerId() {
+        return value(FORMER_ID).map(Bytes::text);
+    }
+
+    /// The object whose existence ends this session, if its id has changed since the login.
+    Optional<Key<StringValue, StringValue.Operation, StringValue.Effect>> revocation() {
+        return value(LOGIN).map(login -> new Key<>(REVOCATIONS, login, StringValue.TYPE));
+    }
+
+    Optional<Bytes> attribute(String name) {
+        return value(ATTRIBUTE + name);
+    }
+
+    Map<String, Bytes> attributes() {
+        var attributes = new HashMap<String, Bytes>();
+        for (var field : map.unsortedNames()) {
+            var name = field.key().text();
+            if (name.startsWith(ATTRIBUTE)) {
+                value(name)
+                        .ifPresent(
+                                value -> attributes.put(name.substring(ATTRIBUTE.length()), value));
+            }
+        }
+        return attributes;
+    }
+
+    private boolean hasUser() {
+        return OF_USER.stream().anyMatch(name -> attribute(name).isPresent());
+    }
+
+    private Bytes login() {
+        return value(LOGIN).orElseGet(() -> Bytes.of(id));
+    }
+
+    private OptionalLong number(String name) {
+        return map.get(field(name)).value().integer();
+    }
+
+    private Optional<Bytes> value(String name) {
+        var value = map.get(field(name));
+        return value.exists() ? Optional.of(value.value()) : Optional.empty();
+    }
+
+    // --- changing
+
+    /// None if the session has ended since the request read it.
+    List<Change<?, ?, ?>> changes(Save save) {
+        if (save.created().isEmpty() && !exists()) {
+            return List.of();
+        }
+        var to = save.id();
+        var changes = new ArrayList<Change<?, ?, ?>>();
+        save.created()
+                .ifPresent(time ->
+                        changes.add(assignment(to, CREATED, Bytes.of(time.toEpochMilli()))));
+        if (!to.equals(id)) {
+            changes.addAll(move(to));
+        }
+        changes.addAll(changes(to, save.attributes()));
+        var accessed = Math.max(save.accessed().toEpochMilli(), number(ACCESSED).orElse(0));
+        changes.add(assignment(to, ACCESSED, Bytes.of(accessed)));
+        long millis =
+                save.timeout()
+                        .map(timeout -> timeout.isZero() ? ZERO_TIMEOUT : timeout.toMillis())
+                        .orElseGet(() -> number(TIMEOUT).orElse(0));
+        if (save.timeout().isPresent()) {
+            changes.add(assignment(to, TIMEOUT, Bytes.of(millis)));
+        }
+        changes.add(
+                new Change<>(
+                        new Key<>(BUCKET, Bytes.of(to), Expiry.TYPE),
+                        millis < 0
+                                ? new Expiry.Operation.Persist()
+                                : new Expiry.Operation.ExpireAt(
+                                        accessed + millis + GRACE.toMillis())));
+        return changes;
+    }
+
+    private List<Change<?, ?, ?>> move(String to) {
+        var changes = new ArrayList<Change<?, ?, ?>>();
+        for (var field : map.names()) {
+            var name = field.key().text();
+            value(name).ifPresent(value -> changes.add(assignment(to, name, value)));
+        }
+        changes.add(assignment(to, FORMER_ID, Bytes.of(id)));
+        if (hasUser()) {
+            changes.add(assignment(to, LOGIN, login()));
+        }
+        changes.add(deletion());
+        return changes;
+    }
+
+    /// Only the changes of attributes, so that a full node accepts their removal.
+    List<Change<?, ?, ?>> changes(Map<String, Optional<Bytes>> attributes) {
+        return exists() ? changes(id, attributes) : List.of();
+    }
+
+    private static List<Change<?, ?, ?>> changes(
+            String id, Map<String, Optional<Bytes>> attributes) {
+        var changes = new ArrayList<Change<?, ?, ?>>();
+        attributes.forEach((name, value) ->
+                changes.add(
+                        value.isPresent()
+                                ? assignment(id, ATTRIBUTE + name, value.get())
+                                : removal(id, name)));
+        return changes;
+    }
+
+    Change<?, ?, ?> deletion() {
+        return Store.deletion(BUCKET, Bytes.of(id));
+    }
+
+    /// The deletion, and the revocation of a login.
+    List<Change<?, ?, ?>> logout() {
+        if (!hasUser()) {
+            return List.of(deletion());
+        }
+        var end = Instant.now().plus(REVOCATION_LIFE).toEpochMilli();
+        return List.of(
+                deletion(),
+                new Change<>(
+                        new Key<>(REVOCATIONS, login(), StringValue.TYPE),
+                        new StringValue.Operation.Assign(Bytes.of(1))),
+                new Change<>(
+                        new Key<>(REVOCATIONS, login(), Expiry.TYPE),
+                        new Expiry.Operation.ExpireAt(end)));
+    }
+
+    private static Change<?, ?, ?> assignment(String id, String name, Bytes value) {
+        var change = field(name).change(new StringValue.Operation.Assign(value));
+        return new Change<>(key(id), new RecursiveResetMap.Operation.Update(change));
+    }
+
+    private static Change<?, ?, ?> removal(String id, String attribute) {
+        var fields = List.<Field<?, ?, ?>>of(field(ATTRIBUTE + attribute));
+        return new Change<>(key(id), new RecursiveResetMap.Operation.Remove(fields));
+    }
+
+    private static Field<StringValue, StringValue.Operation, StringValue.Effect> field(
+            String name) {
+        return new Field<>(Bytes.of(name), StringValue.TYPE);
+    }
+}

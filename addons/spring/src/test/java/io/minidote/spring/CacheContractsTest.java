@@ -1,0 +1,266 @@
+package io.minidote.spring;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.minidote.api.Minidote;
+import io.minidote.base.Bytes;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.StringValue;
+import io.minidote.node.Configuration;
+import io.minidote.node.Setting;
+import io.minidote.spring.Programs.Sites;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.cache.Cache;
+import org.springframework.cache.CacheManager;
+import org.springframework.cache.annotation.EnableCaching;
+import org.springframework.context.ApplicationContext;
+
+/// Loads, and caches at a node that can't do everything.
+class CacheContractsTest {
+
+    @EnableCaching
+    static class Caching {}
+
+    private final ApplicationContextRunner program =
+            Programs.plain().withUserConfiguration(Caching.class);
+    private final ApplicationContextRunner alone =
+            program.withPropertyValues("minidote.in-memory=true");
+
+    @Test
+    void aLoadMayTakeLongerThanATransaction() {
+        alone.withPropertyValues("minidote.transaction.timeout=10ms")
+                .run(context -> {
+                    things(context)
+                            .get(
+                                    "tea",
+                                    () -> {
+                                        Thread.sleep(300);
+                                        return "slow";
+                                    });
+                    assertThat(things(context).get("tea", String.class)).isEqualTo("slow");
+                });
+    }
+
+    @Test
+    void aChangeAtAnotherInstanceWinsOverARunningLoad() {
+        atBothSites(
+                Configuration.defaults(),
+                (sites, kiel, oslo) -> {
+                    var changes =
+                            Map.<String, Runnable>of(
+                                    "put", () -> oslo.put("put", "newer"),
+                                    "evicted", () -> oslo.evict("evicted"),
+                                    "cleared", oslo::clear);
+                    changes.forEach((key, change) -> {
+                        kiel.get(
+                                key,
+                                () -> {
+                                    change.run();
+                                    sites.settle();
+                                    return "older";
+                                });
+                        assertThat(kiel.get(key, String.class))
+                                .isEqualTo(key.equals("put") ? "newer" : null);
+                    });
+                });
+    }
+
+    @Test
+    void aLaterLoadAtAnotherInstanceLetsTheFirstOneStore() {
+        atBothSites(
+                Configuration.defaults(),
+                (sites, kiel, oslo) -> {
+                    var first = new CompletableFuture<String>();
+                    var loaded = kiel.retrieve("tea", () -> first);
+                    sites.settle();
+                    var _ = oslo.retrieve("tea", CompletableFuture::new);
+                    sites.settle();
+                    first.complete("first");
+                    loaded.join();
+                    assertThat(kiel.get("tea", String.class)).isEqualTo("first");
+                });
+    }
+
+    @Test
+    void asynchronousLoadsBeginOnTheCallersThreadAndAreShared() {
+        alone.run(context -> {
+            var cache = things(context);
+            var caller = Thread.currentThread();
+            var running = new CompletableFuture<String>();
+            var first =
+                    cache.retrieve(
+                            "tea",
+                            () ->
+                                    caller.equals(Thread.currentThread())
+                                            ? running
+                                            : CompletableFuture.completedFuture("elsewhere"));
+            var second = cache.retrieve("tea", () -> CompletableFuture.completedFuture("again"));
+            cache.evict("tea");
+            var third = cache.retrieve("tea", () -> CompletableFuture.completedFuture("newer"));
+            running.complete("older");
+            assertThat(List.of(first.join(), second.join(), third.join()))
+                    .containsExactly("older", "older", "newer");
+            assertThat(cache.get("tea", String.class)).isEqualTo("newer");
+
+            var failed =
+                    cache.retrieve(
+                            "rice",
+                            () -> CompletableFuture.failedFuture(new IllegalStateException()));
+            assertThatThrownBy(failed::join).hasCauseInstanceOf(IllegalStateException.class);
+            assertThat(context.getBean(Minidote.class).keys("spring-cache:things", ""))
+                    .containsOnly("tea");
+        });
+    }
+
+    @Test
+    void aLoadReplacesAnEntryThatCannotBeRead() {
+        alone.run(context -> {
+            var damaged = ByteBuffer.allocate(12).putLong(0).put((byte) 1).array();
+            context.getBean(Minidote.class)
+                    .update(
+                            new Key<>(
+                                    Bytes.of("spring-cache:things"),
+                                    Bytes.of("tea"),
+                                    StringValue.TYPE),
+                            new StringValue.Operation.Assign(Bytes.copyOf(damaged)));
+            things(context).get("tea", () -> "new");
+            assertThat(things(context).get("tea", String.class)).isEqualTo("new");
+        });
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void anUnfitValueIsLoggedOnceAndRemovesTheOlderOne(CapturedOutput log) {
+        alone.run(context -> {
+            things(context).put("tea", "older");
+            things(context).put("tea", Thread.currentThread());
+            things(context).get("tea", Thread::currentThread);
+            assertThat(things(context).get("tea")).isNull();
+            assertThat(log.getAll()).containsOnlyOnce("the cache things skips a value");
+        });
+    }
+
+    @Test
+    void aCacheNeedsNoCopies() {
+        atBothSites(
+                Configuration.defaults().with(Setting.WRITE_COPIES, 2),
+                (sites, kiel, _) -> {
+                    sites.oslo().close();
+                    assertThat(kiel.get("tea", () -> "loaded")).isEqualTo("loaded");
+                    kiel.put("rice", "put");
+                    assertThat(kiel.evictIfPresent("tea")).isTrue();
+                    assertThat(kiel.get("tea")).isNull();
+                    assertThat(kiel.get("rice", String.class)).isEqualTo("put");
+                    kiel.clear();
+                    assertThat(kiel.get("rice")).isNull();
+                });
+    }
+
+    @Test
+    void anInstanceKnowsTheCachesOfOthers() {
+        try (var db = Minidote.inMemory()) {
+            var sharing = program.withBean(Minidote.class, () -> db);
+            sharing.run(first -> {
+                things(first).put("tea", 1);
+                sharing.run(second ->
+                        assertThat(second.getBean(CacheManager.class).getCacheNames())
+                                .containsOnly("things"));
+            });
+        }
+    }
+
+    /// The node waits for a peer that has not started.
+    @Test
+    void aLoadingNodeMissesAndEvictsLater(@TempDir Path folder) throws Exception {
+        String nodes;
+        try (var one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                var two = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            nodes =
+                    "minidote.nodes=kiel@127.0.0.1:%d,oslo@127.0.0.1:%d"
+                            .formatted(one.getLocalPort(), two.getLocalPort());
+        }
+        var member =
+                program.withPropertyValues(
+                        nodes,
+                        "minidote.data.dir=" + folder + "/${minidote.node.name}",
+                        "minidote.session.timeout=1h");
+        member.withPropertyValues("minidote.node.name=kiel")
+                .run(kiel -> {
+                    assertThat(things(kiel).get("tea", () -> "computed")).isEqualTo("computed");
+                    things(kiel).put("tea", "computed");
+                    things(kiel).evict("rice");
+                    things(kiel).clear();
+                    assertThat(things(kiel).get("tea")).isNull();
+                    member.withPropertyValues("minidote.node.name=oslo")
+                            .run(oslo -> {
+                                var db = oslo.getBean(Minidote.class);
+                                db.awaitServing(Duration.ofMinutes(1));
+                                await().atMost(Duration.ofMinutes(1))
+                                        .until(() ->
+                                                db.counter("spring-cache-clears", "things").value()
+                                                        == 1);
+                            });
+                });
+    }
+
+    @Test
+    void variablesSetTimesToLive() {
+        var variables =
+                Map.<String, Object>of(
+                        "MINIDOTE_CACHE_TIMES_TO_LIVE_THINGS", "1h",
+                        "MINIDOTE_CACHE_TIMESTOLIVE_USER_DETAILS", "1h",
+                        "MINIDOTE_CACHE_TIMES_TO_LIVE_LASTING", "1h");
+        Programs.withVariables(variables)
+                .withUserConfiguration(Caching.class)
+                .withPropertyValues(
+                        "minidote.in-memory=true", "minidote.cache.times-to-live.lasting=0")
+                .run(context -> {
+                    var db = context.getBean(Minidote.class);
+                    for (var name :
+                            List.of("things", "userDetails", "user-details", "lasting", "other")) {
+                        requireNonNull(context.getBean(CacheManager.class).getCache(name))
+                                .put("tea", 1);
+                        var expires = db.lifetime("spring-cache:" + name, "tea").expires();
+                        assertThat(
+                                        expires.filter(Instant.now().plusSeconds(3000)::isBefore)
+                                                .isPresent())
+                                .as(name)
+                                .isEqualTo(!List.of("lasting", "other").contains(name));
+                    }
+                });
+    }
+
+    private interface Scene {
+        void play(Sites sites, Cache kiel, Cache oslo);
+    }
+
+    private void atBothSites(Configuration configuration, Scene scene) {
+        try (var sites = Sites.open(configuration)) {
+            program.withBean(Minidote.class, sites::kiel)
+                    .run(kiel ->
+                            program.withBean(Minidote.class, sites::oslo)
+                                    .run(oslo -> scene.play(sites, things(kiel), things(oslo))));
+        }
+    }
+
+    private static Cache things(ApplicationContext context) {
+        return requireNonNull(context.getBean(CacheManager.class).getCache("things"));
+    }
+}
