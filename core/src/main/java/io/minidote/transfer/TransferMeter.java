@@ -16,8 +16,11 @@ final class TransferMeter {
     /// Number of intervals without progress after which both sides delete their files.
     static final int KEPT = 600;
 
-    /// A transfer with the bytes of fewer messages is cheap to repeat.
+    /// A transfer is cheap to repeat if the bytes of fewer messages have arrived, and have taken
+    /// fewer intervals. On a thin link, even few bytes are costly.
     private static final int FEW_MESSAGES = 4;
+
+    private static final int FEW_INTERVALS = 5;
 
     /// Number of intervals between two lines in the log.
     private static final int LOG_EVERY = 10;
@@ -31,6 +34,11 @@ final class TransferMeter {
     private Instant sampledAt;
     private int samples;
 
+    /// The intervals in which the first and the latest bytes have arrived.
+    private int firstArrival;
+
+    private int latestArrival;
+
     TransferMeter(ExchangeLimits limits, Instant now) {
         this.limits = limits;
         began = now;
@@ -42,6 +50,8 @@ final class TransferMeter {
     }
 
     void advanceTo(long arrived) {
+        firstArrival = bytes == 0 ? samples : firstArrival;
+        latestArrival = samples;
         bytes = arrived;
     }
 
@@ -60,7 +70,8 @@ final class TransferMeter {
     }
 
     boolean isCheapToRepeat() {
-        return bytes < (long) FEW_MESSAGES * limits.messageBytes();
+        return bytes < (long) FEW_MESSAGES * limits.messageBytes()
+                && latestArrival - firstArrival < FEW_INTERVALS;
     }
 
     /// @return whether a line in the log is due
