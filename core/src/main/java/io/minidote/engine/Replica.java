@@ -675,7 +675,8 @@ public final class Replica {
                 context.delivered());
         context.changed |=
                 context.state.stabilize(stable, context.delivered(), context.time.steady());
-        context.changed |= context.state.forgetAnswers(context.time.hybrid().last());
+        var ahead = context.time.ofDay().plus(context.settings.maxDrift());
+        context.changed |= context.state.forgetAnswers(context.time.hybrid().last(), ahead);
         if (context.changed || expiryCollector.wantsView()) {
             context.changed = false;
             var view = context.view();

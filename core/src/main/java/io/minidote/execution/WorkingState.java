@@ -67,6 +67,10 @@ public final class WorkingState implements BaseState {
     private final NewNames newNames;
     private Membership membership;
     private RememberedReplies answers;
+
+    /// Answers after this time come from a wrong clock. It is unknown during a replay.
+    private Instant ahead = Instant.MAX;
+
     private final DedupWindow window;
     private final Release release;
     private long merges;
@@ -372,7 +376,9 @@ public final class WorkingState implements BaseState {
         tagged.payload()
                 .once()
                 .ifPresent(once ->
-                        answers = with(once, tagged.first(), tagged.time()).atMost(window.count()));
+                        answers =
+                                with(once, tagged.first(), tagged.time())
+                                        .atMost(window.count(), ahead));
     }
 
     private RememberedReplies with(RequestRecord once, Dot first, HybridTime time) {
@@ -547,7 +553,7 @@ public final class WorkingState implements BaseState {
 
     /// See [StateMerge#finish].
     OptionalLong continueWith(WorkingState result, View theirs, MemoryLimit memory) {
-        var together = answers.merge(theirs.answers()).atMost(window.count());
+        var together = answers.merge(theirs.answers()).atMost(window.count(), ahead);
         var weight = result.objects.weight() + together.weight();
         if (weight > weight() && !memory.fits(weight)) {
             return OptionalLong.of(weight);
@@ -629,8 +635,10 @@ public final class WorkingState implements BaseState {
 
     /// Drops the replies to requests from before the window.
     ///
+    /// @param ahead later times come from a wrong clock
     /// @return whether there were any
-    public boolean forgetAnswers(HybridTime now) {
+    public boolean forgetAnswers(HybridTime now, Instant ahead) {
+        this.ahead = ahead;
         var before = answers;
         answers = answers.since(now.instant().minus(window.time()));
         return answers != before;

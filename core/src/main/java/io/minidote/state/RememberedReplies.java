@@ -138,9 +138,19 @@ public record RememberedReplies(
 
     /// The latest answers, at most `count`.
     public RememberedReplies atMost(int count) {
+        return atMost(count, Instant.MAX);
+    }
+
+    /// The same, but answers from after `ahead` keep at most half of the places. They come from a
+    /// wrong clock. As the latest ones, they would displace each new answer until that time.
+    public RememberedReplies atMost(int count, Instant ahead) {
         var left = this;
         while (left.size() > count) {
-            left = left.withoutOldest();
+            var middle = left.byTime.at(left.size() - Math.ceilDiv(count, 2) - 1);
+            left =
+                    middle.time().instant().isAfter(ahead)
+                            ? left.without(middle)
+                            : left.withoutOldest();
         }
         return left;
     }
@@ -155,7 +165,10 @@ public record RememberedReplies(
     }
 
     private RememberedReplies withoutOldest() {
-        var oldest = byTime.at(0);
-        return new RememberedReplies(byId.without(oldest.request()), byTime.without(oldest));
+        return without(byTime.at(0));
+    }
+
+    private RememberedReplies without(Moment moment) {
+        return new RememberedReplies(byId.without(moment.request()), byTime.without(moment));
     }
 }

@@ -326,6 +326,32 @@ class RequestsTest {
     }
 
     @Test
+    void requestsAtAClockThatIsAheadLeaveRoomForOthers() {
+        var cluster = Cluster.running("a", "b", "c");
+        var a = cluster.machine("a");
+        var c = cluster.machine("c");
+        cluster.dedup = new DedupWindow(Duration.ofHours(1), 4);
+        a.restart();
+        cluster.isolate("c");
+        c.ahead = Duration.ofDays(1);
+        c.restart();
+        cluster.pass(20_000);
+        for (var i = 0; i < 8; i++) {
+            told(c.update(VectorClock.EMPTY, once(RequestId.of("ahead " + i), "", increment(0))));
+        }
+        ask(a, "first");
+        cluster.cut.clear();
+        cluster.settle();
+        assertThat(a.view.answers().size()).isEqualTo(4);
+        assertDoneOnce(a);
+
+        for (var answer : List.of("next", "again")) {
+            var next = once(RequestId.of("order 18"), answer, increment(1));
+            assertThat(told(a.update(VectorClock.EMPTY, next))).isEqualTo(Bytes.of("next"));
+        }
+    }
+
+    @Test
     void whatIsOlderThanTheWindowIsForgottenOnceSomethingNewerHappens() {
         var cluster = Cluster.running("a");
         var a = cluster.machine("a");
