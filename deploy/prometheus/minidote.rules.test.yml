@@ -7,6 +7,21 @@ evaluation_interval: 1m
 tests:
   - interval: 1m
     input_series:
+      - series: 'minidote_differing_eviction_policies{job="minidote", instance="a"}'
+        values: '0 1 1 1'
+      - series: 'minidote_differing_eviction_policies{job="minidote", instance="b"}'
+        values: '0 0 0 0'
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: MinidoteEvictionPoliciesDiffer
+        exp_alerts:
+          - exp_labels: {severity: warning, job: minidote, instance: a}
+            exp_annotations:
+              summary: 'a and another member differ in maxmemory-policy'
+              description: 'An eviction removes its keys at all nodes. minidote status names the members; give all the same policy.'
+
+  - interval: 1m
+    input_series:
       - series: 'minidote_member_lag_seconds{job="minidote", instance="a", member="c"}'
         values: '0 0 61 121 181 241 301 361 421 481'
       - series: 'minidote_link_up{job="minidote", instance="a", member="c"}'

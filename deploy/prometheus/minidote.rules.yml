@@ -149,6 +149,14 @@ groups:
           summary: 'The data of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of memory.max'
           description: 'Beyond it updates are refused. Remove data, or give the node more memory.'
 
+      - alert: MinidoteEvictionPoliciesDiffer
+        expr: minidote_differing_eviction_policies > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} and another member differ in maxmemory-policy'
+          description: 'An eviction removes its keys at all nodes. minidote status names the members; give all the same policy.'
+
       - alert: MinidoteNoMemoryForPeers
         expr: minidote_memory_holds_back_peers == 1
         for: 1m

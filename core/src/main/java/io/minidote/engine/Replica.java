@@ -794,7 +794,8 @@ public final class Replica {
                         remoteApplier.droppedForMemory(),
                         mergeHandler.lacksMemory(),
                         context.settings.eviction().policy(),
-                        context.settings.eviction().evicted()),
+                        context.settings.eviction().evicted(),
+                        writer.evictor.ofPeers()),
                 new Status.States(
                         context.stateFetcher.transfer(),
                         context.donor.transfers(),

@@ -4,7 +4,7 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
-import io.minidote.membership.MemberSites;
+import io.minidote.membership.AnnouncedSetting;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Response;
@@ -142,7 +142,7 @@ final class UpgradeHandler {
         if (!site.equals(context.state.upgrade().sites().of(context.self))
                 && context.lifecycle.isActive()) {
             var before = context.state.get(Upgrade.key(context.self));
-            var _ = writer.issue(MemberSites.announcement(context.self, before, site));
+            var _ = writer.issue(AnnouncedSetting.SITE.announcement(context.self, before, site));
         }
     }
 

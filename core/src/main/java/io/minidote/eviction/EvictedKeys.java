@@ -6,6 +6,7 @@ import io.minidote.transaction.Announcement;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /// The message by which a transaction names the keys that it evicts.
 ///
@@ -41,12 +42,15 @@ public final class EvictedKeys {
 
     /// Whether the sender evicts only keys that expire.
     public static boolean onlyExpiring(Announcement message) {
+        return policy(message).map(EvictionPolicy::onlyExpiring).orElse(true);
+    }
+
+    /// The policy of the sender; empty if it is unknown here.
+    public static Optional<EvictionPolicy> policy(Announcement message) {
         return words(message).stream()
                 .skip(1)
                 .findFirst()
-                .flatMap(name -> EvictionPolicy.of(name.text()))
-                .map(EvictionPolicy::onlyExpiring)
-                .orElse(true);
+                .flatMap(name -> EvictionPolicy.of(name.text()));
     }
 
     private static List<Bytes> words(Announcement message) {

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
 /// pass the writer, and `CONFIG SET` changes the settings while the node runs.
 public final class Eviction {
 
+    private static final Bytes FIRST_DATABASE = Bytes.of("0");
+
     private volatile EvictionPolicy policy = EvictionPolicy.NOEVICTION;
     private volatile long max;
     private volatile long room = Long.MAX_VALUE;
@@ -30,6 +32,11 @@ public final class Eviction {
 
     public EvictionPolicy policy() {
         return policy;
+    }
+
+    /// The policy for the Redis databases. A program may let its node evict only other buckets.
+    public EvictionPolicy policyOfDatabases() {
+        return isOn() && covers(FIRST_DATABASE) ? policy : EvictionPolicy.NOEVICTION;
     }
 
     public void policy(EvictionPolicy chosen) {

@@ -49,12 +49,14 @@ import java.util.function.Function;
 /// @param required the level that each member requires of replicas that join
 /// @param largest the bytes of the largest transaction that each takes, as far as it has said so
 /// @param sites announced in the same sets
+/// @param policies the eviction policies, announced likewise
 public record Upgrade(
         SortedSet<ReplicaId> members,
         NavigableMap<ReplicaId, Integer> accepted,
         NavigableMap<ReplicaId, Integer> required,
         NavigableMap<ReplicaId, Integer> largest,
         MemberSites sites,
+        NavigableMap<ReplicaId, String> policies,
         LevelHold hold) {
 
     /// The format level of this release. The first release has 0.
@@ -78,6 +80,7 @@ public record Upgrade(
         accepted = Collections.unmodifiableNavigableMap(new TreeMap<>(accepted));
         required = Collections.unmodifiableNavigableMap(new TreeMap<>(required));
         largest = Collections.unmodifiableNavigableMap(new TreeMap<>(largest));
+        policies = Collections.unmodifiableNavigableMap(new TreeMap<>(policies));
     }
 
     public static Upgrade of(
@@ -94,9 +97,12 @@ public record Upgrade(
             accepted.put(member, Math.max(requires, highest(announced, ACCEPTS)));
             latest(announced).ifPresent(size -> largest.put(member, size.bytes()));
         }
-        var sites = MemberSites.read(membership.members(), member -> objects.apply(key(member)));
+        Function<ReplicaId, GrowOnlySet> sets = member -> objects.apply(key(member));
+        var sites = new MemberSites(AnnouncedSetting.SITE.read(membership.members(), sets));
+        var policies = AnnouncedSetting.EVICTION_POLICY.read(membership.members(), sets);
         var hold = LevelHold.of(objects.apply(LevelHold.KEY));
-        return new Upgrade(membership.members(), accepted, required, largest, sites, hold);
+        return new Upgrade(
+                membership.members(), accepted, required, largest, sites, policies, hold);
     }
 
     /// The set in which a member's announcements are.

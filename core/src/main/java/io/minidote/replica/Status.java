@@ -100,7 +100,8 @@ public record Status(
             long droppedFrames,
             boolean holdsBackPeers,
             EvictionPolicy policy,
-            long evictedKeys) {}
+            long evictedKeys,
+            PeerEvictions peers) {}
 
     /// Transfers of whole states to replicas that lack updates which the logs no longer have.
     /// Numbers and bytes are those since the start.

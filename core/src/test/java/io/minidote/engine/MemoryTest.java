@@ -13,7 +13,9 @@ import io.minidote.engine.Cluster.Machine;
 import io.minidote.eviction.EvictionPolicy;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
+import io.minidote.replica.PeerEvictions;
 import io.minidote.replica.Response;
+import java.util.TreeMap;
 import io.minidote.replica.Status;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.Objects;
@@ -105,7 +107,8 @@ class MemoryTest {
                                 0,
                                 false,
                                 EvictionPolicy.NOEVICTION,
-                                0));
+                                0,
+                                new PeerEvictions(0, EvictionPolicy.NOEVICTION, new TreeMap<>())));
     }
 
     @Test

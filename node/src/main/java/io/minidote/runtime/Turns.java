@@ -73,6 +73,7 @@ final class Turns {
     private final HoldFile holdFile = new HoldFile();
     final MemoryReporter memory;
     private final LongTurns longTurns = new LongTurns(LOG::warn);
+    private final PolicyWarning policyWarning = new PolicyWarning(LOG::warn);
 
     /// How far the cluster's time is ahead of this machine's clock.
     private volatile Duration correction = Duration.ZERO;
@@ -357,6 +358,7 @@ final class Turns {
 
     private void inspected(Status seen) {
         memory.inspected(seen);
+        policyWarning.inspected(seen.memory().peers());
         node.archive.keep(UnsharedUpdates.of(seen));
         node.strong.inspected(seen);
         holdFile.deleteIfHeld(seen.upgrade().hold());

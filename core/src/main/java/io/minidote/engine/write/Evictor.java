@@ -14,6 +14,7 @@ import io.minidote.eviction.Victims;
 import io.minidote.execution.ChangeListener;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
+import io.minidote.replica.PeerEvictions;
 import io.minidote.replica.Response;
 import io.minidote.state.Location;
 import io.minidote.state.MemoryLimit;
@@ -83,6 +84,7 @@ public final class Evictor {
     private final MemoryLimit memory;
     private final Victims victims;
     private final Remains remains;
+    private final EvictionPolicies policies;
 
     /// The keys of a peer's evictions at which fragments may be left.
     private final List<Location> fragments = new ArrayList<>();
@@ -107,6 +109,7 @@ public final class Evictor {
     Evictor(ReplicaContext context, Writer writer) {
         this.context = context;
         this.writer = writer;
+        policies = new EvictionPolicies(context, writer);
         eviction = context.settings.eviction();
         memory = context.settings.memory();
         victims = new Victims(eviction, new Newest(context.state), context.self.incarnation());
@@ -247,7 +250,9 @@ public final class Evictor {
                 continue;
             }
             var onlyExpiring = EvictedKeys.onlyExpiring(message);
-            for (var key : EvictedKeys.read(message)) {
+            var keys = EvictedKeys.read(message);
+            policies.evicted(tagged.first().replica(), message, keys);
+            for (var key : keys) {
                 if (!onlyExpiring || context.state.slot(key).deadline() != Long.MAX_VALUE) {
                     fragments.add(key);
                 }
@@ -269,6 +274,10 @@ public final class Evictor {
                 }
             }
         }
+    }
+
+    public PeerEvictions ofPeers() {
+        return policies.status();
     }
 
     /// A replayed removal leaves no more than [Remains] did.
@@ -311,6 +320,7 @@ public final class Evictor {
     // --- evicting
 
     public void tick() {
+        policies.announce();
         remains.recount();
         removeFragments();
         // Also without a policy: one may be chosen before the next tick.

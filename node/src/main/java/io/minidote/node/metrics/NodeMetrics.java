@@ -495,6 +495,14 @@ public final class NodeMetrics {
                 "minidote_evicted_keys",
                 "Keys that this node has evicted.",
                 replica.memory().evictedKeys());
+        metrics.counter(
+                "minidote_peer_evicted_keys",
+                "Keys that other members have evicted, and so removed here too.",
+                replica.memory().peers().keys());
+        metrics.gauge(
+                "minidote_differing_eviction_policies",
+                "Members that are known to have another maxmemory-policy than this node.",
+                replica.memory().peers().otherPolicies().size());
     }
 
     private static void transfers(NodeStatistics node, MetricSink metrics) {

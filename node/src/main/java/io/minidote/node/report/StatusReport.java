@@ -197,6 +197,8 @@ public record StatusReport(
         values.put("holds_back_peers", memory.holdsBackPeers());
         values.put("policy", memory.policy().toString());
         values.put("keys_evicted", memory.evictedKeys());
+        values.put("keys_evicted_by_peers", memory.peers().keys());
+        values.put("other_policies", memory.peers().otherPolicies());
         process.ifPresent(measured -> ProcessReport.putValues(measured, values));
         return values;
     }

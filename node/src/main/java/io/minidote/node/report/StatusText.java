@@ -208,11 +208,16 @@ public final class StatusText {
                                                         count(memory.refusedUpdates()),
                                                         count(memory.droppedFrames()))));
         report.process().ifPresent(process -> facts.put("process", ProcessReport.text(process)));
-        if (memory.policy() != EvictionPolicy.NOEVICTION) {
+        var byPeers = memory.peers().keys();
+        if (memory.policy() != EvictionPolicy.NOEVICTION || byPeers > 0) {
             facts.put(
                     "eviction",
-                    "%s; %s keys evicted".formatted(memory.policy(), count(memory.evictedKeys())));
+                    "%s; %s keys evicted".formatted(memory.policy(), count(memory.evictedKeys()))
+                            + (byPeers > 0
+                                    ? ", %s keys evicted by peers".formatted(count(byPeers))
+                                    : ""));
         }
+        memory.peers().warning().ifPresent(text -> facts.put("policies", "WARNING: " + text));
         if (memory.holdsBackPeers()) {
             facts.put(
                     "full",
