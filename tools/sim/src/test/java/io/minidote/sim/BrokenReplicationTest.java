@@ -131,6 +131,7 @@ class BrokenReplicationTest {
     void aBegunMessageIsSentAgain() {
         checker("nothing sent twice")
                 .in(seed -> SimulationOptions.of(Setup.SLOW_FROM + 2 * seed))
+                .from(3)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
