@@ -68,6 +68,9 @@ public enum Capability {
     MAJORITY_TIME(7),
     /// Values of the Spring starter that have only their signed form.
     SIGNED_VALUES(7),
+    /// Groups of leaving replicas retire, and the reports of silent members are stored and fetched.
+    /// Earlier releases follow all of that, so it does not wait for the cluster's level.
+    VISITS(7),
     /// A member tells a peer which floor it has counted for it.
     RETURNED_FLOORS(7);
 

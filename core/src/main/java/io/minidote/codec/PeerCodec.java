@@ -411,7 +411,7 @@ public final class PeerCodec {
                     case RouteCodec.OVERDUE ->
                             new PeerMessage.Overdue(in.readReplica(), in.readClock());
                     case RouteCodec.ASK_TO_RELAY -> new PeerMessage.AskToRelay(in.readReplicas());
-                    case RouteCodec.RELAYED -> RouteCodec.readRelayed(in);
+                    case RouteCodec.RELAYED -> new PeerMessage.Relayed(ReportsCodec.read(in));
                     case RouteCodec.ASK_FOR_CAPACITY -> new PeerMessage.AskForCapacity();
                     case RouteCodec.SITES -> RouteCodec.readSites(in);
                     case REFUSED -> new PeerMessage.Refused(in.readText());

@@ -2,7 +2,6 @@ package io.minidote.codec;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Routing;
-import io.minidote.broadcast.Stability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
@@ -37,12 +36,7 @@ final class RouteCodec {
             }
             case PeerMessage.Relayed(var reports) -> {
                 out.writeByte(RELAYED);
-                out.writeReplicas(reports.navigableKeySet());
-                for (var report : reports.values()) {
-                    out.writeClock(report.clock());
-                    out.writeClockChanges(report.clock(), report.floor());
-                    out.writeTime(report.time());
-                }
+                ReportsCodec.write(out, reports);
             }
             case PeerMessage.AskForCapacity() -> out.writeByte(ASK_FOR_CAPACITY);
             case PeerMessage.Sites(var sites) -> {
@@ -86,16 +80,6 @@ final class RouteCodec {
     private static Routing readRouting(CausalReader in) {
         return new Routing(
                 in.readReplicas(), in.readReplicas(), in.readReplicas(), in.readBoolean());
-    }
-
-    static PeerMessage.Relayed readRelayed(CausalReader in) {
-        var reports = new TreeMap<ReplicaId, Stability.Report>();
-        for (var member : in.readReplicas()) {
-            var clock = in.readClock();
-            reports.put(
-                    member, new Stability.Report(clock, in.readClockChanges(clock), in.readTime()));
-        }
-        return new PeerMessage.Relayed(reports);
     }
 
     static PeerMessage.Sites readSites(CausalReader in) {

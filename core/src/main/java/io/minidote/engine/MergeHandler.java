@@ -428,7 +428,7 @@ final class MergeHandler {
         var delivered = context.delivered();
         var membership = context.membership();
         var together = membership.merge(theirs.membership());
-        return !membership.remains(context.self)
+        return !membership.contains(context.self)
                 || membership.cutOff(theirs.clock()).isEmpty()
                         && together.leaving().keySet().stream()
                                 .filter(leaver ->

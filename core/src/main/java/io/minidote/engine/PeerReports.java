@@ -41,6 +41,7 @@ final class PeerReports {
     private final RemovalHandler removalHandler;
     final SiteReports sites;
     final RelayedReports relayed;
+    final StoredReports stored;
 
     private Instant nextHello = Instant.EPOCH;
     private Instant nextReport = Instant.EPOCH;
@@ -71,6 +72,7 @@ final class PeerReports {
         this.removalHandler = removalHandler;
         sites = new SiteReports(context, accusations);
         relayed = new RelayedReports(context);
+        stored = new StoredReports(context);
     }
 
     void connected(String peer) {
@@ -102,6 +104,7 @@ final class PeerReports {
             nextReport = context.time.steady().plus(sites.interval());
             greetAll();
             relayed.ask();
+            stored.greeted();
         }
         sites.tellOverdue();
     }

@@ -1,5 +1,8 @@
 package io.minidote.engine;
 
+import java.util.SortedSet;
+import java.util.Map;
+import java.time.Instant;
 import io.minidote.base.Capability;
 import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.broadcast.PeerMessage;
@@ -11,41 +14,92 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Fetches the reports of members that this replica reaches only through others, so that events
-/// become stable. A relayed report counts like a late one. It proves no link.
+/// Fetches the reports of members that this replica does not reach, so that events become stable. A
+/// relayed report counts like a late one. It proves no link.
+///
+/// A peer may hear such a member now, or have its report from an earlier visit. Leaving members are
+/// included, because stability waits for them.
 final class RelayedReports {
     /// The number of greetings without a report after which peers are asked.
     private static final int SILENT_AFTER = 2;
 
+    /// The greetings between two questions to a peer about members that no peer hears.
+    private static final int ASK_AGAIN_AFTER = 10;
+
     private final ReplicaContext context;
+
+    /// The time of the latest answer about such members, for each peer that is reached since then.
+    private final Map<ReplicaId, Instant> answered = new TreeMap<>();
+
+    /// The members that no peer heard at the latest question.
+    private SortedSet<ReplicaId> unheard = new TreeSet<>();
+
     private int rounds;
 
     RelayedReports(ReplicaContext context) {
         this.context = context;
     }
 
+    /// The other remaining members whose own reports arrive.
+    static List<ReplicaId> reached(ReplicaContext context) {
+        var within = context.time.greetings(SILENT_AFTER);
+        return context.membership().remaining().stream()
+                .filter(member -> context.antiEntropy().reaches(member, within))
+                .toList();
+    }
+
     /// Asks the next of the peers that hear any silent member. That peer asks its own peers in the
     /// same way, so a report passes any number of members.
     void ask() {
-        if (!Capability.ROUTES.isIn(context.state.level())
-                || !context.removalDecision.hasListened()) {
+        if (!Capability.ROUTES.isIn(context.state.level())) {
             return;
         }
         var exchange = context.antiEntropy();
-        var within = context.time.greetings(SILENT_AFTER);
-        var members = context.membership().remaining();
-        var silent = new TreeSet<>(members);
-        silent.removeIf(member -> member.equals(context.self) || exchange.reaches(member, within));
-        var relays =
-                members.stream()
-                        .filter(it ->
-                                !silent.contains(it)
-                                        && !Collections.disjoint(exchange.heardBy(it), silent))
-                        .toList();
-        if (!relays.isEmpty()) {
+        var reached = reached(context);
+        var silent = new TreeSet<>(context.membership().remaining());
+        silent.remove(context.self);
+        reached.forEach(silent::remove);
+        rounds++;
+        if (context.removalDecision.hasListened()) {
+            askNext(
+                    reached.stream()
+                            .filter(peer -> !Collections.disjoint(exchange.heardBy(peer), silent))
+                            .toList(),
+                    silent);
+        }
+        if (asksForUnheard()) {
+            askForUnheard(reached, new TreeSet<>(silent));
+        }
+    }
+
+    /// The reports of members that no peer hears change rarely. So each peer is asked when it
+    /// arrives, when these members change, and otherwise seldom.
+    private void askForUnheard(List<ReplicaId> reached, SortedSet<ReplicaId> members) {
+        if (context.removalDecision.hasListened()) {
+            reached.forEach(peer -> members.removeAll(context.antiEntropy().heardBy(peer)));
+        }
+        members.addAll(context.membership().leaving().keySet());
+        if (!members.equals(unheard)) {
+            unheard = members;
+            answered.clear();
+        }
+        var recently = context.time.steady().minus(context.time.greetings(ASK_AGAIN_AFTER));
+        answered.entrySet()
+                .removeIf(at -> !reached.contains(at.getKey()) || at.getValue().isBefore(recently));
+        if (!members.isEmpty()) {
+            askNext(reached.stream().filter(peer -> !answered.containsKey(peer)).toList(), members);
+        }
+    }
+
+    private boolean asksForUnheard() {
+        return Capability.VISITS.isIn(context.settings.release().level());
+    }
+
+    private void askNext(List<ReplicaId> peers, SortedSet<ReplicaId> members) {
+        if (!peers.isEmpty()) {
             context.send(
-                    relays.get(Math.floorMod(rounds++, relays.size())).name(),
-                    new PeerMessage.AskToRelay(silent));
+                    peers.get(Math.floorMod(rounds, peers.size())).name(),
+                    new PeerMessage.AskToRelay(members));
         }
     }
 
@@ -67,7 +121,7 @@ final class RelayedReports {
     void answer(ReplicaId from, PeerMessage.AskToRelay ask) {
         var reports = new TreeMap<ReplicaId, Stability.Report>();
         for (var member : ask.members()) {
-            if (!member.equals(context.self) && context.membership().remains(member)) {
+            if (!member.equals(context.self) && context.membership().contains(member)) {
                 reports.put(member, context.stability.reportOf(member));
             }
         }
@@ -76,10 +130,14 @@ final class RelayedReports {
 
     void received(ReplicaId from, PeerMessage.Relayed relayed) {
         var membership = context.membership();
+        if (membership.remains(from)
+                && !Collections.disjoint(relayed.reports().keySet(), unheard)) {
+            answered.put(from, context.time.steady());
+        }
         relayed.reports()
                 .forEach((member, report) -> {
                     if (membership.remains(from)
-                            && membership.remains(member)
+                            && membership.contains(member)
                             && !member.equals(context.self)
                             && report.clock().covers(report.floor())
                             && membership.cutOff(report.clock()).isEmpty()

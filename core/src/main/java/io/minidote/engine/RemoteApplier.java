@@ -293,11 +293,12 @@ final class RemoteApplier {
     /// Whether to accept a frame. When this replica has reported how many events of a leaving
     /// member it has, it accepts more of them only from members that have a say in the cut, or if a
     /// waiting transaction of a member that has or will have a say has seen them. Other replicas
-    /// may have events beyond the cut.
+    /// may have events beyond the cut. That also holds once this replica is leaving itself: its
+    /// report still counts, and members may not know of its leave.
     private boolean mayTake(ReplicaId from, Frame frame) {
         var membership = context.membership();
         var origin = frame.first().replica();
-        if (!membership.isForgotten(origin) || !membership.remains(context.self)) {
+        if (!membership.isForgotten(origin) || !membership.contains(context.self)) {
             return true;
         }
         return membership.mayTake(origin, frame.last(), from)

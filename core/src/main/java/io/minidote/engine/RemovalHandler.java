@@ -1,5 +1,8 @@
 package io.minidote.engine;
 
+import java.util.TreeMap;
+import java.util.Map;
+import io.minidote.base.Capability;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
@@ -49,8 +52,9 @@ final class RemovalHandler {
 
     private Optional<Instant> unknownSince = Optional.empty();
 
-    /// The time from which on a forgetting could end if there is no such replica.
-    private Optional<Instant> readySince = Optional.empty();
+    /// For each leaving replica, the time from which on it could retire if there is no such
+    /// replica.
+    private final Map<ReplicaId, Instant> readySince = new TreeMap<>();
 
     RemovalHandler(
             ReplicaContext context,
@@ -108,9 +112,7 @@ final class RemovalHandler {
     /// continues to leave, starts over, or issues the transactions that this replica owes.
     void step() {
         var membership = context.membership();
-        if (membership.leaving().isEmpty()) {
-            readySince = Optional.empty();
-        }
+        readySince.keySet().retainAll(membership.leaving().keySet());
         membership.leaving().keySet().forEach(this::remove);
         membership.retired().keySet().forEach(this::remove);
         if (context.lifecycle.hasEnded()) {
@@ -130,13 +132,22 @@ final class RemovalHandler {
         findUnknown();
         while (!context.lifecycle.hasEnded() && !context.lifecycle.isLeaving()) {
             var owed =
-                    removalDecision.owed(
-                            context.membership(), context.delivered(), context.stability::counted);
-            if (owed.isEmpty() || isTooEarly(owed.get()) || writer.issue(owed.get()).isPresent()) {
+                    removalDecision
+                            .owed(context.membership(), context.delivered())
+                            .or(this::retirement);
+            if (owed.isEmpty() || writer.issue(owed.get()).isPresent()) {
                 break;
             }
             context.membership().leaving().keySet().forEach(this::remove);
+            if (owed.get() instanceof Transaction.Ceased && retiresGroups()) {
+                // A replica that has begun to leave may have sent waiting frames of an earlier one.
+                context.membership().leaving().keySet().forEach(context.broadcast::drop);
+            }
         }
+    }
+
+    private boolean retiresGroups() {
+        return Capability.VISITS.isIn(context.settings.release().level());
     }
 
     /// Looks for a replica that a leaving member has admitted without the knowledge of this one.
@@ -157,14 +168,25 @@ final class RemovalHandler {
         }
     }
 
-    /// Whether it is too early to end a forgetting: that would cut off a member that is unknown
-    /// here. Each reachable replica must have had the time to send a greeting.
-    private boolean isTooEarly(Transaction owed) {
-        if (!(owed instanceof Transaction.Retired)) {
-            return false;
+    /// The end of a forgetting that this replica has to issue, if any. It would cut off a member
+    /// that is unknown here. So each reachable replica must have had the time to send a greeting.
+    private Optional<Transaction> retirement() {
+        var membership = context.membership();
+        if (membership.leaving().isEmpty() || !membership.remains(context.self)) {
+            return Optional.empty();
         }
-        readySince = readySince.or(() -> Optional.of(context.time.steady()));
-        return unknown.isPresent() || !readySince.filter(this::isLongAgo).isPresent();
+        var ready = membership.readyToRetire(context.stability::counted);
+        if (!removalDecision.isLowestHeard(membership)
+                || !retiresGroups() && ready.size() < membership.leaving().size()) {
+            return Optional.empty();
+        }
+        ready.keySet().forEach(leaver -> readySince.putIfAbsent(leaver, context.time.steady()));
+        return readySince.entrySet().stream()
+                .filter(since -> unknown.isEmpty() && isLongAgo(since.getValue()))
+                .map(Map.Entry::getKey)
+                .filter(ready::containsKey)
+                .findFirst()
+                .map(leaver -> new Transaction.Retired(leaver, context.delivered().get(leaver)));
     }
 
     private boolean isLongAgo(Instant then) {

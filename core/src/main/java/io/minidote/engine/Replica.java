@@ -450,6 +450,7 @@ public final class Replica {
             case Input.Room room -> room(room);
             case Input.Drain drain -> {
                 peerReports.reportToAll();
+                peerReports.stored.store();
                 failover.stop(drain, accepted.beginDrain());
             }
             case Input.Settle(var id) -> accepted.settle(id);
@@ -469,6 +470,7 @@ public final class Replica {
             case Input.Forget forget -> removalHandler.forget(forget);
             case Input.Leave(var id, var deadline) -> leaveHandler.leave(id, deadline, false);
             case Input.Rebuild request -> leaveHandler.rebuild(request, comparisonHandler.donors());
+            case Input.ReportsFound(var reports) -> peerReports.stored.restore(reports);
             case Input.WantLevelHold() -> upgradeHandler.wantHold();
             case Input.ChangeLevelHold(var id, var holds) ->
                     context.reply(

@@ -1,8 +1,10 @@
 package io.minidote.membership;
 
+import java.util.ArrayDeque;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +24,7 @@ import java.util.stream.Stream;
 /// A replica is a member from its join on. `Transaction.Forgotten` begins its forgetting, whether
 /// it leaves by itself or was lost: then it is _leaving_. The members that _remain_ accept nothing
 /// more from it, and report in a `Transaction.Ceased` how many of its events they have. When all
-/// have reported, the largest number is the _cut_: later events never reach any member.
+/// have reported, the largest number is the _cut_ ([#cuts]): later events never reach any member.
 /// `Transaction.Retired` ends the forgetting.
 ///
 /// A replica that joins through a member that has already ceased is _excused_: it need not report,
@@ -272,9 +274,11 @@ public record Membership(
 
     /// Whether `member` has yet to report how much it has of a leaving member.
     boolean owesCeasing(ReplicaId member) {
-        return leaving.entrySet().stream()
-                .anyMatch(each ->
-                        !each.getValue().containsKey(member) && !excused(member, each.getKey()));
+        return leaving.keySet().stream().anyMatch(leaver -> owesCeasing(member, leaver));
+    }
+
+    private boolean owesCeasing(ReplicaId member, ReplicaId leaver) {
+        return !ceased(leaver).containsKey(member) && !excused(member, leaver);
     }
 
     /// Whether `member` has not reported on a leaving member, and its report would raise no cut.
@@ -284,47 +288,73 @@ public record Membership(
                         .allMatch(leaver -> delivered.get(leaver) <= mostReported(leaver));
     }
 
-    /// The cut of a leaving replica, as far as it is known here; empty until all remaining members
-    /// have reported on all leaving ones.
+    /// The cuts that are known here: those of the largest _closed group_ of leaving replicas. A
+    /// group is closed when every member outside it has reported on the whole group. Then no member
+    /// accepts anything from the group, so the largest reported number is final.
     ///
-    /// Only the reports of remaining members count. One of them may have received more from another
-    /// member, which began to leave later. So each new departure makes all members report again, on
-    /// all leaving ones.
+    /// Example: a has reported on f, and then receives more of f from g. If g is lost before its
+    /// own report, f and g form a group, and a reports again on both. If g has reported, its number
+    /// counts, and f has a cut whether or not g is leaving by now.
     ///
-    /// The cut may still be too low here: an event below it that is missing here may be a join. A
-    /// replica that has delivered all events up to the cut knows it for certain.
-    public Optional<Long> cut(ReplicaId leaver) {
-        var remaining = remaining();
-        if (!leaving.containsKey(leaver)
-                || remaining.isEmpty()
-                || remaining.stream().anyMatch(this::owesCeasing)) {
-            return Optional.empty();
+    /// A cut may still be too low: a leaving replica may have admitted another one, which has more
+    /// of its events. Only `Transaction.Retired` decides that there is no such replica.
+    public NavigableMap<ReplicaId, Long> cuts() {
+        if (leaving.isEmpty() || remaining().isEmpty()) {
+            return Collections.emptyNavigableMap();
         }
-        var ceased = leaving.get(leaver);
-        return remaining.stream().map(member -> ceased.getOrDefault(member, 0L)).max(Long::compare);
+        var cuts = new TreeMap<ReplicaId, Long>();
+        leaving.keySet().forEach(leaver -> cuts.put(leaver, 0L));
+        var outside = new ArrayDeque<>(remaining());
+        while (!outside.isEmpty() && !cuts.isEmpty()) {
+            var member = outside.remove();
+            for (var leaver : List.copyOf(cuts.keySet())) {
+                if (owesCeasing(member, leaver)) {
+                    cuts.remove(leaver);
+                    if (contains(leaver)) {
+                        outside.add(leaver);
+                    }
+                } else {
+                    cuts.merge(leaver, ceased(leaver).getOrDefault(member, 0L), Math::max);
+                }
+            }
+        }
+        return cuts;
     }
 
-    /// Whether members are leaving and all remaining ones have their events up to the cut, as far
-    /// as that is known here.
+    /// The cut of a leaving replica, if it is among the [#cuts].
+    public Optional<Long> cut(ReplicaId leaver) {
+        return Optional.ofNullable(cuts().get(leaver));
+    }
+
+    /// The remaining members whose reports the cut of a leaving replica waits for. Some may have
+    /// reported on it, but not on another replica of its group.
+    public SortedSet<ReplicaId> awaitedFor(ReplicaId leaver) {
+        var awaited = new TreeSet<ReplicaId>();
+        var group = new ArrayList<>(List.of(leaver));
+        for (var i = 0; i < group.size(); i++) {
+            for (var member : members()) {
+                if (!group.contains(member) && owesCeasing(member, group.get(i))) {
+                    (remains(member) ? awaited : group).add(member);
+                }
+            }
+        }
+        return awaited;
+    }
+
+    /// The [#cuts] up to which all remaining members have the events.
     ///
-    /// That alone allows nothing to be dropped. This view of the members may be old: a leaving
-    /// replica may have admitted another one, which has more of its events and raises the cut. Only
-    /// `Transaction.Retired` decides that there is no such replica. Until then stability waits for
-    /// leaving members as for others. A replica that joined through a leaving one has everything
-    /// that the leaving one had reported.
+    /// That alone allows nothing to be dropped, because a cut may be too low. So stability waits
+    /// for leaving members until they are retired. A replica that joined through a leaving one has
+    /// everything that the leaving one had reported.
     ///
     /// @param floors the reported floor of each member
-    public boolean isReadyToRetire(Function<ReplicaId, VectorClock> floors) {
-        return !leaving.isEmpty()
-                && leaving.keySet().stream()
-                        .allMatch(leaver ->
-                                cut(leaver)
-                                        .filter(cut -> isWithAll(leaver, cut, floors))
-                                        .isPresent());
-    }
-
-    private boolean isWithAll(ReplicaId leaver, long cut, Function<ReplicaId, VectorClock> floors) {
-        return remaining().stream().allMatch(each -> floors.apply(each).get(leaver) >= cut);
+    public NavigableMap<ReplicaId, Long> readyToRetire(Function<ReplicaId, VectorClock> floors) {
+        var ready = new TreeMap<>(cuts());
+        for (var member : ready.isEmpty() ? List.<ReplicaId>of() : remaining()) {
+            var floor = floors.apply(member);
+            ready.entrySet().removeIf(cut -> floor.get(cut.getKey()) < cut.getValue());
+        }
+        return ready;
     }
 
     NavigableMap<ReplicaId, Long> ceased(ReplicaId leaver) {

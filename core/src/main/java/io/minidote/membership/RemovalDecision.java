@@ -349,13 +349,8 @@ public final class RemovalDecision {
 
     // --- the next transaction
 
-    /// The transaction that this replica has to issue next, if any.
-    ///
-    /// @param counted the reported floor of each member
-    public Optional<Transaction> owed(
-            Membership membership,
-            VectorClock delivered,
-            Function<ReplicaId, VectorClock> counted) {
+    /// The forgetting or the report that this replica has to issue next, if any.
+    public Optional<Transaction> owed(Membership membership, VectorClock delivered) {
         if (membership.equals(decided) || !membership.remains(self)) {
             return Optional.empty();
         }
@@ -374,15 +369,8 @@ public final class RemovalDecision {
         }
         if (membership.leaving().isEmpty()) {
             decided = membership;
-            return Optional.empty();
         }
-        return membership.isReadyToRetire(counted) && isLowestHeard(membership)
-                ? membership.leaving().keySet().stream()
-                        .findFirst()
-                        .map(leaver ->
-                                new Transaction.Retired(
-                                        leaver, membership.cut(leaver).orElseThrow()))
-                : Optional.empty();
+        return Optional.empty();
     }
 
     /// Other members may not count this replica as excused: they knew of a second admission of the
@@ -421,9 +409,9 @@ public final class RemovalDecision {
                         !membership.mayTake(leaver, peer.clock().get(leaver), peer.replica()));
     }
 
-    /// Whether this replica is the lowest reachable member. Then it alone issues the transaction;
-    /// several of them would do no harm.
-    private boolean isLowestHeard(Membership membership) {
+    /// Whether this replica is the lowest reachable member. Then it alone retires replicas; several
+    /// members that do so cause no harm.
+    public boolean isLowestHeard(Membership membership) {
         return membership.remaining().headSet(self).stream().noneMatch(this::hears);
     }
 
@@ -463,10 +451,9 @@ public final class RemovalDecision {
                 return Optional.of(beyond(retired.getKey(), delivered, retired.getValue().at()));
             }
         }
-        for (var leaver : membership.leaving().keySet()) {
-            var cut = membership.cut(leaver);
-            if (cut.isPresent() && delivered.get(leaver) > cut.get()) {
-                return Optional.of(beyond(leaver, delivered, cut.get()));
+        for (var cut : membership.cuts().entrySet()) {
+            if (delivered.get(cut.getKey()) > cut.getValue()) {
+                return Optional.of(beyond(cut.getKey(), delivered, cut.getValue()));
             }
         }
         return Optional.empty();
@@ -509,6 +496,7 @@ public final class RemovalDecision {
             VectorClock delivered,
             Function<ReplicaId, VectorClock> counted) {
         var members = new ArrayList<Member>();
+        var cuts = membership.cuts();
         for (var replica : membership.members()) {
             members.add(
                     new Member(
@@ -517,7 +505,7 @@ public final class RemovalDecision {
                                     ? Member.Standing.MEMBER
                                     : Member.Standing.LEAVING,
                             membership.ceased(replica),
-                            membership.cut(replica),
+                            Optional.ofNullable(cuts.get(replica)),
                             heardAgo(replica),
                             behind(counted.apply(replica), delivered)));
         }

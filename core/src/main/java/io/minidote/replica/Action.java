@@ -1,5 +1,7 @@
 package io.minidote.replica;
 
+import io.minidote.broadcast.Stability;
+import java.util.NavigableMap;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
@@ -27,6 +29,10 @@ public sealed interface Action {
 
     /// Records when frames were appended, for reads of earlier moments.
     record MarkTime(TimeMark mark) implements Action {}
+
+    /// Replaces the stored reports of the members. The next start finds them in
+    /// [Input.ReportsFound], or earlier ones.
+    record StoreReports(NavigableMap<ReplicaId, Stability.Report> reports) implements Action {}
 
     /// Makes this the view that clients read.
     record Publish(View view) implements Action {}

@@ -1,5 +1,7 @@
 package io.minidote.replica;
 
+import io.minidote.broadcast.Stability;
+import java.util.NavigableMap;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
@@ -157,6 +159,9 @@ public sealed interface Input {
 
     /// Whether the node has a trouble for which clients should prefer another one.
     record Troubled(boolean isTroubled) implements OfFailover {}
+
+    /// The reports of an earlier [Action.StoreReports]. Comes with the first step.
+    record ReportsFound(NavigableMap<ReplicaId, Stability.Report> reports) implements Input {}
 
     /// Holds the format level before this replica announces its release. Comes with the first step.
     record WantLevelHold() implements Input {}

@@ -1,5 +1,7 @@
 package io.minidote.engine;
 
+import io.minidote.broadcast.Stability;
+import java.util.NavigableMap;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
@@ -53,7 +55,6 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /// A few replicas in one thread, for facts about them: time passes and messages arrive when the
 /// test says so. What a hostile world does to them is the simulator's business.
@@ -89,6 +90,9 @@ final class Cluster {
 
         /// Looks at each action before it is carried out.
         Consumer<Action> onAction = _ -> {};
+
+        /// The stored reports, which each restart finds.
+        NavigableMap<ReplicaId, Stability.Report> reports = new TreeMap<>();
 
         Replica replica;
         View view = View.EMPTY;
@@ -198,9 +202,10 @@ final class Cluster {
             renew = false;
             synced = appended();
             told = synced;
-            step(
-                    Stream.concat(atStart.stream(), transfers.restart().stream())
-                            .toArray(Input[]::new));
+            var first = new ArrayList<>(atStart);
+            first.add(new Input.ReportsFound(reports));
+            transfers.restart().stream().forEach(first::add);
+            step(first.toArray(Input[]::new));
         }
 
         void step(Input... inputs) {
@@ -239,6 +244,7 @@ final class Cluster {
                 onAction.accept(action);
                 switch (action) {
                     case Action.Append(var frame) -> log.add(frame);
+                    case Action.StoreReports(var stored) -> reports = stored;
                     case Action.MarkTime(var mark) -> marks.add(mark);
                     case Action.Publish(var newest) -> {
                         view = newest;

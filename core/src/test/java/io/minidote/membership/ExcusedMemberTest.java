@@ -47,7 +47,6 @@ class ExcusedMemberTest {
 
     private Optional<Transaction> owed(int second, Membership membership, long delivered) {
         decision.pass(Instant.ofEpochSecond(second));
-        return decision.owed(
-                membership, VectorClock.EMPTY.with(F, delivered), _ -> VectorClock.EMPTY);
+        return decision.owed(membership, VectorClock.EMPTY.with(F, delivered));
     }
 }

@@ -53,6 +53,8 @@ public final class Archive {
     private final SnapshotPace pace = new SnapshotPace();
     private final SaveRequests requests = new SaveRequests();
 
+    final ReportsWriter reports;
+
     /// Null unless the files lie in the heap.
     private final @Nullable HeapFiles inHeap;
 
@@ -135,6 +137,7 @@ public final class Archive {
                 Executors.newSingleThreadExecutor(
                         Thread.ofPlatform().daemon().name(options.thread("snapshot")).factory());
         nextAt = clock.now().plus(options.snapshotEvery());
+        reports = new ReportsWriter(options.thread("reports"));
     }
 
     // --- asked by any thread
@@ -618,6 +621,7 @@ public final class Archive {
     void giveUp() {
         dropDraft();
         stopSaving();
+        reports.await();
     }
 
     private void stopSaving() {
@@ -632,10 +636,14 @@ public final class Archive {
     /// Waits until the snapshot in progress is finished, at most for this time. The node stops.
     void await(Duration atMost) throws InterruptedException {
         isEnding = true;
+        var until = clock.now().plus(atMost);
+        reports.await(atMost);
         dropDraft();
         pace.hurry();
         try {
-            saver.get(Math.max(0, atMost.toMillis()), TimeUnit.MILLISECONDS);
+            saver.get(
+                    Math.max(0, Duration.between(clock.now(), until).toMillis()),
+                    TimeUnit.MILLISECONDS);
         } catch (TimeoutException tooLong) {
             giveUp();
         } catch (ExecutionException broken) {

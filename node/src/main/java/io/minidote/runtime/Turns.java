@@ -148,6 +148,7 @@ final class Turns {
         inputs.add(new Input.RequireCopies(node.options.copies()));
         inputs.add(new Input.Ban(node.options.bans()));
         inputs.add(new Input.Expelled(toldExpelled));
+        ReportsWriter.find(node.storage.log()).ifPresent(inputs::add);
         holdFile.find(node.storage).ifPresent(inputs::add);
         node.transfers.find().ifPresent(inputs::add);
         inputs.addAll(holds.values());
@@ -441,6 +442,8 @@ final class Turns {
         switch (action) {
             case Action.Append(var frame) -> frames.add(frame);
             case Action.MarkTime(var mark) -> node.writer.mark(mark);
+            case Action.StoreReports(var reports) ->
+                    node.archive.reports.store(node.storage.log(), reports);
             case Action.Publish(var newest) -> publish(newest);
             case Action.Send(var peer, var envelope) -> {
                 node.strong.note(envelope);

@@ -457,6 +457,7 @@ final class DoorNode implements ReplicaAccess {
                         replicas.enqueue(this, new Input.Drafted(slice));
                 case Action.Propose propose -> replicas.propose(propose);
                 case Action.KeepLog _,
+                        Action.StoreReports _,
                         Action.DropDraft _,
                         Action.MarkTime _,
                         Action.KeepState _,

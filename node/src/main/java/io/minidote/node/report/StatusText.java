@@ -19,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /// The status of a node as a page for people.
@@ -378,8 +377,7 @@ public final class StatusText {
 
     /// The progress of the forgetting of a member.
     private String leavingText(Member member) {
-        var silent = new TreeSet<>(replica.membership().remaining());
-        silent.removeAll(member.ceased().keySet());
+        var silent = replica.membership().awaitedFor(member.replica());
         return member.replica()
                 + member.cut()
                         .map(cut ->

@@ -173,6 +173,7 @@ final class FaultInjector {
         if (nodes.size() > 2
                 && run.has(Feature.CUTS)
                 && !run.is(Setup.Kind.ONLY_SLOW)
+                && !Years.hasCalmVisits(run.setup)
                 && operator.isDone()
                 && nodes.stream().anyMatch(SimulatedNode::hasServed)
                 && nodes.stream().allMatch(FaultInjector::isSettled)

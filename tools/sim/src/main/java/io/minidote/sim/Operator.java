@@ -270,7 +270,8 @@ final class Operator {
         }
     }
 
-    private void remove(SimulatedNode node) {
+    /// Removes a node with its disk, whatever the cluster can spare.
+    void remove(SimulatedNode node) {
         removed++;
         node.lose();
         nodes.remove(node);

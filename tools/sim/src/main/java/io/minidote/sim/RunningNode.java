@@ -1,5 +1,9 @@
 package io.minidote.sim;
 
+import io.minidote.storage.DiskFull;
+import io.minidote.storage.ReportsFile;
+import io.minidote.broadcast.Stability;
+import java.util.NavigableMap;
 import io.minidote.base.Invariant;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -245,6 +249,7 @@ final class RunningNode {
                             new BusyWriter(
                                     node.run(), maker, Feature.BUSY_WRITER.chance(freshCluster)));
         }
+        ReportsFile.read(disk).map(Input.ReportsFound::new).ifPresent(life.inbox::add);
         life.transfers.find().ifPresent(life.inbox::add);
         if (node.run().setup.engine() != Groups.Engine.NONE) {
             life.group = Optional.of(new NodeGroup(node, life, maker, disk, freshCluster));
@@ -510,6 +515,7 @@ final class RunningNode {
     private void carryOut(Action action) throws IOException {
         switch (action) {
             case Action.Append append -> Invariant.check(false, "%s belongs into a group", append);
+            case Action.StoreReports(var reports) -> store(reports);
             case Action.MarkTime(var mark) -> revisits.mark(mark);
             case Action.Publish(var view) -> {
                 trace("publishes", view.clock(), view.clock().hashCode());
@@ -575,6 +581,14 @@ final class RunningNode {
                 trace("starts over", why, 0);
                 node.startOver();
             }
+        }
+    }
+
+    private void store(NavigableMap<ReplicaId, Stability.Report> reports) throws IOException {
+        try {
+            ReportsFile.write(folder, reports);
+        } catch (DiskFull _) {
+            // Later reports cover these.
         }
     }
 

@@ -10,6 +10,8 @@ import io.minidote.membership.Upgrade;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.RequestId;
+import io.minidote.replica.Response;
+import io.minidote.replica.Status;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.Mark;
@@ -32,6 +34,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -660,6 +663,10 @@ final class SimulatedNode {
 
     /// Requests the status, so that the checkers see the view.
     void inspect() {
+        inspect(_ -> {});
+    }
+
+    void inspect(Consumer<Status> then) {
         ask(
                 Operator.NAME,
                 Event.Kind.INSPECT,
@@ -668,7 +675,17 @@ final class SimulatedNode {
                 List.of(),
                 List.of(),
                 (id, _) -> new Input.Inspect(id),
-                Asker.NOBODY);
+                new Asker() {
+                    @Override
+                    public void answered(Response response) {
+                        if (response instanceof Response.Inspected(var status)) {
+                            then.accept(status);
+                        }
+                    }
+
+                    @Override
+                    public void lost() {}
+                });
     }
 
     boolean awaitsDonor() {

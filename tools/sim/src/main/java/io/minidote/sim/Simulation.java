@@ -63,6 +63,7 @@ public final class Simulation {
     private final MoveOperator moveOperator;
     private final TightMemory tightMemory;
     private final MovingClients movingClients;
+    private final Years years;
     private long events;
 
     private Simulation(SimulationOptions options, Subject.Maker maker, List<Checker> checkers) {
@@ -126,6 +127,7 @@ public final class Simulation {
         tightMemory = new TightMemory(run, nodes);
         movingClients = new MovingClients(nodes, run, Feature.FAILOVER.chance(options.seed()));
         moveOperator = new MoveOperator(run, nodes, Feature.MOVE_HOLD.chance(options.seed()));
+        years = new Years(run, nodes, network, operator, workload);
         for (var node : nodes) {
             run.agenda.in(chance.between(0, 300_000), node::start);
         }
@@ -230,6 +232,15 @@ public final class Simulation {
         sessions.forEach(Session::stop);
         awaitQuiet();
         tightMemory.stop();
+        if (faultInjector.everyLinkWorks()
+                && Years.hasCalmVisits(run.setup)
+                && nodes.size() > 1
+                && quiet()) {
+            years.prepare();
+            awaitQuiet();
+            years.visitCalmly(this::runFor);
+            awaitQuiet();
+        }
         if (faultInjector.everyLinkWorks() && quiet() && simultaneousCommands.scaleDown()) {
             runFor(LAST_REPORTS_MICROS);
             awaitQuiet();

@@ -25,6 +25,8 @@ public final class Checkers {
                 new P9Bootstrap(),
                 new P10Identity(),
                 new OneMemberStays(),
+                new RemovalsEnd(),
+                new StabilityAdvances(),
                 new P11Bounded(),
                 new P12Intact(),
                 new P14Linearizable(),

@@ -81,6 +81,16 @@ public sealed interface Event {
     /// @param elsewhere what the other disks hold for certain, taken together
     record Left(ReplicaId at, VectorClock elsewhere) implements Event {}
 
+    /// An undisturbed visit at a hub ends. No other links have worked since the one before.
+    ///
+    /// @param present the status of the hub, and of the members that reach it
+    /// @param shared the events that all of them have had for several greetings
+    record Visited(ReplicaId hub, List<Status> present, VectorClock shared) implements Event {
+        public Visited {
+            present = List.copyOf(present);
+        }
+    }
+
     /// A transaction was written to a log, and may yet be lost.
     record Appended(ReplicaId at, Tagged<Transaction> tagged) implements Event {}
 

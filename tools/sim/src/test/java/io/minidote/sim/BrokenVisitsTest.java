@@ -1,0 +1,67 @@
+package io.minidote.sim;
+
+import static io.minidote.sim.BrokenReplicas.breaking;
+import static io.minidote.sim.BrokenReplicas.checker;
+import static io.minidote.sim.DrawnFeaturesTest.with;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.membership.Release;
+import io.minidote.replica.Input;
+import io.minidote.sim.BrokenReplicas.Broken;
+import java.util.function.Predicate;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Faults that show only if members visit a hub in turns.
+@Tag("slow")
+class BrokenVisitsTest {
+
+    private static SimulationOptions calmVisits(long number) {
+        return LongStream.iterate(0, next -> next + 1)
+                .mapToObj(with(Feature.YEARS))
+                .filter(options -> Years.hasCalmVisits(Setup.of(options)))
+                .skip(number)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// That is the rule of format level 6.
+    @Test
+    void aReplicaThatRetiresOnlyAllLeavingMembersAtOnceIsNoticed() {
+        checker("removals end")
+                .in(BrokenVisitsTest::calmVisits)
+                .from(2)
+                .notices((self, settings, saved) ->
+                        Subject.real(self, settings.with(Release.LEVEL_SIX), saved));
+    }
+
+    @Test
+    void aReplicaThatStartsWithoutItsReportsIsNoticed() {
+        checker("stability advances")
+                .in(BrokenVisitsTest::calmVisits)
+                .from(1)
+                .notices(ignoring(Input.ReportsFound.class::isInstance));
+    }
+
+    @Test
+    void aVisitorThatIgnoresRelayedReportsIsNoticed() {
+        checker("stability advances")
+                .in(BrokenVisitsTest::calmVisits)
+                .from(1)
+                .notices(
+                        ignoring(input ->
+                                input instanceof Input.Received(var envelope)
+                                        && envelope.message() instanceof PeerMessage.Relayed));
+    }
+
+    private static Subject.Maker ignoring(Predicate<Input> isIgnored) {
+        return breaking(real ->
+                new Broken(real) {
+                    @Override
+                    Input input(Input input) {
+                        return isIgnored.test(input) ? new Input.Unwatch(-1) : input;
+                    }
+                });
+    }
+}
