@@ -220,5 +220,10 @@ public final class CuttableLink implements Link {
         public void learnt(List<PeerAddress> addresses) {
             mine.learnt(addresses);
         }
+
+        @Override
+        public void reachedAt(PeerAddress own) {
+            mine.reachedAt(own);
+        }
     }
 }
