@@ -124,10 +124,24 @@ final class CommandRoutes {
 
     private static void run(
             InnerClient client, List<List<Bytes>> commands, long deadline, ArrayNode replies) {
+        var isQueueing = false;
+        var hasQueuedChange = false;
+        var hasChanged = false;
         try {
             for (var words : commands) {
-                RequestMemory.noteDone(
-                        "the commands up to number " + (replies.size() + 1) + " have run");
+                var wasQueueing = isQueueing;
+                isQueueing = isQueueing(isQueueing, words);
+                if (isQueueing) {
+                    hasQueuedChange = wasQueueing && (hasQueuedChange || client.mayChange(words));
+                } else if (wasQueueing) {
+                    hasChanged |= hasQueuedChange && !name(words).equals("DISCARD");
+                } else {
+                    hasChanged |= client.mayChange(words);
+                }
+                if (hasChanged) {
+                    RequestMemory.noteDone(
+                            "the commands up to number " + (replies.size() + 1) + " have run");
+                }
                 var reply = client.call(words, Duration.ofNanos(deadline - System.nanoTime()));
                 replies.add(json(reply));
                 if (reply instanceof Answer.Failure && PRECONDITIONS.contains(name(words))) {
@@ -151,20 +165,23 @@ final class CommandRoutes {
         for (var each : list) {
             var words = words(each);
             demandBrief(words);
-            isQueueing =
-                    switch (name(words)) {
-                        case "MULTI" -> true;
-                        case "EXEC", "DISCARD" -> false;
-                        case "MINIDOTE.ONCE" ->
-                                isQueueing && !keyword(words.getLast()).equals("EXEC");
-                        default -> isQueueing;
-                    };
+            isQueueing = isQueueing(isQueueing, words);
             commands.add(words);
         }
         if (isQueueing) {
             throw Problem.malformed("MULTI needs its EXEC in the same request");
         }
         return commands;
+    }
+
+    /// Whether a MULTI is open after a command.
+    private static boolean isQueueing(boolean before, List<Bytes> words) {
+        return switch (name(words)) {
+            case "MULTI" -> true;
+            case "EXEC", "DISCARD" -> false;
+            case "MINIDOTE.ONCE" -> before && !keyword(words.getLast()).equals("EXEC");
+            default -> before;
+        };
     }
 
     /// @param command a list of words, or a line as `redis-cli` takes it

@@ -82,7 +82,27 @@ class RouteReservationsTest {
                             "transactions/$t/commit",
                             UPDATE),
                     new Sample("GET", "keys/{bucket}/{key}", "keys/0/set?elements=4000", ""),
-                    new Sample("POST", "commands", "commands", "{'commands': ['SMEMBERS set']}"));
+                    new Sample("POST", "commands", "commands", "{'commands': ['SMEMBERS set']}"),
+                    new Sample(
+                            "POST",
+                            "commands",
+                            "commands",
+                            "{'commands': ['PING', 'SELECT 0', 'MULTI', 'SMEMBERS set', 'EXEC']}"),
+                    new Sample(
+                            "POST",
+                            "commands",
+                            "commands",
+                            "{'commands': ['MULTI', 'INCR n', 'DISCARD', 'SMEMBERS set']}"),
+                    new Sample(
+                            "POST",
+                            "commands",
+                            "commands",
+                            "{'commands': ['INCR n', 'SMEMBERS set']}"),
+                    new Sample(
+                            "POST",
+                            "commands",
+                            "commands",
+                            "{'commands': ['MULTI', 'INCR n', 'SMEMBERS set', 'EXEC']}"));
 
     /// Their requests and replies don't grow with a key. A feed has its test in
     /// [RequestMemoryTest].
@@ -220,10 +240,7 @@ class RouteReservationsTest {
                 assertThat(got.statusCode()).isIn(413, 507);
                 assertThat(got.body()).contains("bytes of heap");
                 assertThat(got.body().contains("\"happened\":true"))
-                        .isEqualTo(
-                                !node.inner().view().clock().equals(clock)
-                                        || sample.route().equals("commands")
-                                                && got.statusCode() == 507);
+                        .isEqualTo(!node.inner().view().clock().equals(clock));
                 // 507 refuses only the reply, and so says that an update has happened.
                 if (got.statusCode() == 413 || sample.method().equals("GET")) {
                     assertThat(node.inner().view().clock()).isEqualTo(clock);

@@ -73,6 +73,12 @@ public final class InnerClient implements AutoCloseable {
         return connection.clientInfo().database;
     }
 
+    /// Whether a command may change anything beyond this connection when it runs.
+    public boolean mayChange(List<Bytes> words) {
+        var command = connection.door().commands().asked(words.toArray(Bytes[]::new));
+        return command.isPresent() && !command.get().isHarmless();
+    }
+
     /// Sends a command, and waits for its reply in the types of RESP2.
     ///
     /// @throws IOException if there is no complete reply. The command may have run, and this client

@@ -193,6 +193,18 @@ public record Command(
         return has(Trait.STORES_SCRIPTS) || has(Trait.ONLY_READS, context, request);
     }
 
+    /// Whether it changes nothing beyond its connection. False if that depends on the request.
+    public boolean isHarmless() {
+        return switch (manner) {
+            case TALKS, HELPS, ANSWERS, ORDERS, LOOKS_INSIDE, LOOKS_AT_SUBSCRIPTIONS -> true;
+            default ->
+                    manner.flags().contains("readonly")
+                            || action instanceof Action.Read
+                            || action instanceof Action.ReadAll
+                            || !isThere();
+        };
+    }
+
     /// Its fact of a kind; null if it has none.
     public <F extends Fact> @Nullable F fact(Class<F> kind) {
         for (var i = 0; i < facts.size(); i++) {
