@@ -1,5 +1,7 @@
 package io.minidote.http;
 
+import org.junit.jupiter.api.Test;
+import java.util.concurrent.FutureTask;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -154,7 +156,67 @@ class PostponedRequestsTest {
         }
     }
 
-    /// The read of a cursor can't be undone, so a second run would skip its rows.
+    /// The first run of the transaction has read the cursor, and the second one fails.
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 9})
+    void aTransactionThatFailsLeavesTheRowsInItsCursor(int count) throws Exception {
+        var usual = Charges.budget();
+        try (var node = new NodeWithRedis()) {
+            var read = "FT.CURSOR READ i %s COUNT ".formatted(openCursor(node));
+            var transaction =
+                    "WATCH watched\r\nMULTI\r\n%s1\r\n%s\r\nCOPY large copy\r\nEXEC"
+                            .formatted(read, read + count);
+            Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(true)));
+            var replies = new FutureTask<>(() -> all(node, transaction));
+            Thread.ofVirtual().start(replies);
+            begun.acquire();
+            node.call("SET watched v");
+            ended.release();
+
+            assertThat(replies.get()).doesNotContain("row");
+            assertThat(all(node, read + 2))
+                    .containsSubsequence("row2", "row3")
+                    .doesNotContain("row4");
+            assertThat(all(node, read + 2)).containsOnlyOnce("row").contains("row4", ":0\r\n");
+            assertThat(all(node, read + 2)).contains("Cursor not found");
+        } finally {
+            ended.release();
+            Charges.use(usual);
+        }
+    }
+
+    @Test
+    void aTransactionThatLacksMemoryLeavesTheRowsInItsCursor() throws Exception {
+        var usual = Charges.budget();
+        try (var node = new NodeWithRedis()) {
+            var read = "FT.CURSOR READ i " + openCursor(node);
+            ended.release(Integer.MAX_VALUE / 2);
+            Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(false)));
+            var transaction =
+                    "MULTI\r\n%s\r\nSET k v\r\n%sEXEC"
+                            .formatted(read, "GET large\r\nCOPY large copy\r\n".repeat(3));
+            assertThat(all(node, transaction)).doesNotContain("row2");
+            Charges.use(usual);
+
+            assertThat(all(node, read)).contains("row2");
+        } finally {
+            Charges.use(usual);
+        }
+    }
+
+    /// Returns the id of a cursor with the rows 2 to 4.
+    private static String openCursor(NodeWithRedis node) throws IOException {
+        node.call("SETRANGE large 2000000 x");
+        for (var i = 1; i <= 4; i++) {
+            node.call("HSET k%d w row%d".formatted(i, i));
+        }
+        node.call("FT.CREATE i SCHEMA w TAG");
+        var opening = "FT.AGGREGATE i * LOAD 1 w SORTBY 1 @w WITHCURSOR COUNT 1";
+        var first = await().forever().until(() -> all(node, opening), it -> it.contains("row1"));
+        return first.substring(first.lastIndexOf(':') + 1).lines().findFirst().orElseThrow();
+    }
+
+    /// A second run must not read the cursor again, which would skip rows.
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -165,19 +227,11 @@ class PostponedRequestsTest {
     void aRequestReadsItsCursorOnce(String request) throws Exception {
         var usual = Charges.budget();
         try (var node = new NodeWithRedis()) {
-            node.call("SETRANGE large 2000000 x");
-            for (var i = 1; i <= 4; i++) {
-                node.call("HSET k%d w row%d".formatted(i, i));
-            }
-            node.call("FT.CREATE i SCHEMA w TAG");
-            var opening = "FT.AGGREGATE i * LOAD 1 w SORTBY 1 @w WITHCURSOR COUNT 1";
-            var first =
-                    await().forever().until(() -> all(node, opening), it -> it.contains("row1"));
-            var cursor = first.substring(first.lastIndexOf(':') + 1).lines().findFirst();
+            var cursor = openCursor(node);
             ended.release();
             Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(true)));
 
-            assertThat(all(node, request.replace("$c", cursor.orElseThrow()))).contains("row2");
+            assertThat(all(node, request.replace("$c", cursor))).contains("row2");
             assertThat(used).isZero();
             assertThat(collectors).containsExactly("minidote-relief");
             assertThat(node.call("EXISTS copy")).isEqualTo(":1");

@@ -141,9 +141,9 @@ public final class Charges extends Reservation implements AutoCloseable {
         }
     }
 
-    /// Runs a command that can't be undone, and so is not refused. Later runs of the request get
-    /// the same result.
-    public static <T> T irreversibly(List<?> words, Supplier<T> step) {
+    /// Runs a command with an effect outside the data. It is not refused for memory, and later runs
+    /// of the request get the same result.
+    public static <T> T once(List<?> words, Supplier<Reruns.Done<T>> step) {
         var runs = Objects.requireNonNullElseGet(current().runs, Reruns::new);
         var result = new AtomicReference<T>();
         without(() -> result.set(runs.once(words, step)));

@@ -1,8 +1,8 @@
 package io.minidote.doors.heap;
 
-import java.util.HashMap;
+import java.util.SequencedMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +20,26 @@ public final class Reruns {
     /// Whether this run has lacked memory, and its outcome will be dropped.
     boolean isWithdrawn;
 
-    private @Nullable Map<List<Object>, Object> results;
+    /// The result of a step that runs once.
+    private static final class Result {
+        final Object value;
+        final @Nullable Runnable undo;
+
+        /// Whether the latest run has got it.
+        boolean isUsed;
+
+        Result(Object value, @Nullable Runnable undo) {
+            this.value = value;
+            this.undo = undo;
+        }
+    }
+
+    /// The result of a step outside the data, such as the rows of a cursor.
+    ///
+    /// @param undo restores the state before the step; null if nothing can
+    public record Done<T>(T value, @Nullable Runnable undo) {}
+
+    private @Nullable SequencedMap<List<Object>, Result> results;
 
     void begin() {
         shown = Math.max(shown, shows);
@@ -29,6 +48,9 @@ public final class Reruns {
         counts = 0;
         steps = 0;
         isWithdrawn = false;
+        if (results != null) {
+            results.values().forEach(result -> result.isUsed = false);
+        }
     }
 
     boolean shows() {
@@ -40,8 +62,40 @@ public final class Reruns {
     }
 
     @SuppressWarnings("unchecked") // equal words name the same step
-    <T> T once(List<?> words, Supplier<T> step) {
-        results = results == null ? new HashMap<>() : results;
-        return (T) results.computeIfAbsent(List.of(steps++, List.copyOf(words)), _ -> step.get());
+    <T> T once(List<?> words, Supplier<Done<T>> step) {
+        results = results == null ? new LinkedHashMap<>() : results;
+        var result =
+                results.computeIfAbsent(
+                        List.of(steps++, List.copyOf(words)),
+                        _ -> {
+                            var done = step.get();
+                            return new Result(done.value(), done.undo());
+                        });
+        result.isUsed = true;
+        return (T) result.value;
+    }
+
+    /// Follows a run. It undoes the steps that only earlier runs have taken: a watched key may have
+    /// changed meanwhile, or a script may have taken another branch.
+    public void undoUnused() {
+        undo(false);
+    }
+
+    /// Undoes all steps, because the request is refused and its client gets none of their results.
+    public void undoAll() {
+        undo(true);
+    }
+
+    private void undo(boolean isAll) {
+        if (results == null) {
+            return;
+        }
+        for (var each = results.sequencedValues().reversed().iterator(); each.hasNext(); ) {
+            var result = each.next();
+            if (result.undo != null && (isAll || !result.isUsed)) {
+                result.undo.run();
+                each.remove();
+            }
+        }
     }
 }

@@ -1,5 +1,7 @@
 package io.minidote.search.redis;
 
+import java.util.concurrent.atomic.AtomicReference;
+import io.minidote.doors.heap.Reruns;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -85,15 +87,23 @@ record PreparedSearches(Node node) implements Fact.Preparation {
     Answer cursor(ReadContext context, Request request) {
         return context instanceof Context prepared
                 ? prepared.replies.apply(request)
-                : Charges.irreversibly(
-                        request.from(0),
-                        () ->
-                                SearchReplies.guarded(
-                                        () -> SearchReplies.cursor(cursor(request, false))));
+                : Charges.once(request.from(0), () -> cursorAtOnce(request));
+    }
+
+    /// The rows return to their cursor if the transaction or script fails.
+    private Reruns.Done<Answer> cursorAtOnce(Request request) {
+        var undo = new AtomicReference<@Nullable Runnable>();
+        var reply =
+                SearchReplies.guarded(
+                        () -> SearchReplies.cursor(cursor(request, false, undo::set)));
+        return new Reruns.Done<>(reply, undo.get());
     }
 
     /// Null after a deletion.
-    private Cursors.@Nullable Portion cursor(Request request, boolean mayWait) {
+    ///
+    /// @param undo see [Cursors#read]
+    private Cursors.@Nullable Portion cursor(
+            Request request, boolean mayWait, Consumer<Runnable> undo) {
         var cursors = SearchService.of(node).cursors();
         var owner = SearchRights.ownerOfCursor(request, UserData.of(node.view()));
         var id =
@@ -103,7 +113,8 @@ record PreparedSearches(Node node) implements Fact.Preparation {
         var in = new Arguments(request.from(4));
         return switch (request.keyword(1)) {
             case "READ" ->
-                    cursors.read(owner, id, in.take("COUNT") ? in.count("COUNT") : 0, mayWait);
+                    cursors.read(
+                            owner, id, in.take("COUNT") ? in.count("COUNT") : 0, mayWait, undo);
             case "DEL" -> {
                 cursors.delete(owner, id);
                 yield null;
@@ -203,7 +214,7 @@ record PreparedSearches(Node node) implements Fact.Preparation {
     /// @param keep counts the memory of a reply that waits for later ones
     private Answer answer(Request request, IndexView view, String token, Consumer<Page> keep) {
         if (!isLookup(request)) {
-            var portion = cursor(request, true);
+            var portion = cursor(request, true, _ -> {});
             if (portion != null) {
                 try {
                     keep.accept(portion.page());

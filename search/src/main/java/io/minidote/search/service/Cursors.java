@@ -1,5 +1,8 @@
 package io.minidote.search.service;
 
+import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.List;
 import io.minidote.search.query.Page;
 import io.minidote.search.query.Row;
 import io.minidote.search.query.SearchBudget;
@@ -85,12 +88,47 @@ public final class Cursors {
         }
     }
 
+    /// The rest of a cursor whose last rows were given back.
+    private static final class NoRows implements Rows {
+        private final long total;
+        private boolean hasEnded;
+
+        NoRows(long total) {
+            this.total = total;
+        }
+
+        @Override
+        public Page read(int count, Executor workers) {
+            hasEnded = true;
+            return new Page(total, List.of());
+        }
+
+        @Override
+        public boolean hasEnded() {
+            return hasEnded;
+        }
+
+        @Override
+        public long memory() {
+            return 0;
+        }
+
+        @Override
+        public void close() {}
+    }
+
     private static final class Cursor {
         final Object owner;
         final Duration idle;
 
         /// Null after a lack of memory has ended it.
         @Nullable Rows rows;
+
+        /// The rows of reads that were undone. They precede [#rows].
+        final Deque<Row> givenBack = new ConcurrentLinkedDeque<>();
+
+        /// The total in the page of these rows.
+        volatile long total;
 
         long id;
         int count;
@@ -106,6 +144,20 @@ public final class Cursors {
             this.rows = rows;
             this.count = count;
             this.idle = idle;
+        }
+
+        Page read(Rows rest, int most, Executor threads) {
+            if (givenBack.isEmpty()) {
+                return rest.read(most, threads);
+            }
+            var page = new Page(total, new ArrayList<>());
+            while (page.rows().size() < most && !givenBack.isEmpty()) {
+                page.rows().add(givenBack.remove());
+            }
+            if (page.rows().size() < most) {
+                page.rows().addAll(rest.read(most - page.rows().size(), threads).rows());
+            }
+            return page;
         }
 
         void release() {
@@ -144,6 +196,13 @@ public final class Cursors {
     /// @param count 0 for that of the previous read
     /// @param mayWait false if the calling thread must not wait for other threads or shards
     public Portion read(Object owner, long id, int count, boolean mayWait) {
+        return read(owner, id, count, mayWait, _ -> {});
+    }
+
+    /// @param undo receives a task that gives the rows back to the cursor. The latest read must be
+    ///   undone first
+    public Portion read(
+            Object owner, long id, int count, boolean mayWait, Consumer<Runnable> undo) {
         var cursor = take(owner, id, "Cursor not found, id: " + id);
         if (!mayWait && cursor.rows instanceof StreamedRows streamed && streamed.needsShards()) {
             keep(cursor, cursor.memory);
@@ -151,7 +210,20 @@ public final class Cursors {
                     "This cursor reads other shards; send FT.CURSOR READ outside of scripts and transactions");
         }
         cursor.count = count > 0 ? count : cursor.count;
-        return next(cursor, cursor.count, mayWait ? workers : Runnable::run);
+        var portion = next(cursor, cursor.count, mayWait ? workers : Runnable::run);
+        undo.accept(() -> giveBack(cursor, portion));
+        return portion;
+    }
+
+    /// Opens the cursor again if this portion has ended it.
+    private synchronized void giveBack(Cursor cursor, Portion portion) {
+        var page = portion.page();
+        cursor.total = page.total();
+        page.rows().reversed().forEach(cursor.givenBack::addFirst);
+        if (portion.cursor() == 0 && open.putIfAbsent(cursor.id, cursor) == null) {
+            cursor.rows = new NoRows(page.total());
+            keep(cursor, 0);
+        }
     }
 
     /// Continues the cursor of another shard's node.
@@ -194,7 +266,7 @@ public final class Cursors {
                         SearchException.Reason.LIMIT,
                         "The cursor was closed, because the node needed the memory of its old data; repeat the aggregation");
             }
-            var page = rows.read(count, threads);
+            var page = cursor.read(rows, count, threads);
             if (rows.hasEnded()) {
                 return new Portion(page, 0);
             }

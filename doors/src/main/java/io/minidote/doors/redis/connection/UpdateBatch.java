@@ -198,6 +198,7 @@ final class UpdateBatch implements Batch, Pending.Batch, Consumer<Response> {
         if (result instanceof Answer answer) {
             return answer;
         }
+        call.undo();
         var moved = call.redirection(result, client);
         if (moved != null) {
             return moved;

@@ -224,6 +224,9 @@ public final class Updates {
     }
 
     private Answer answer(WriterCall call, Response response, Optional<StoredReply> kept) {
+        if (!(response instanceof Response.Updated)) {
+            call.undo();
+        }
         var moved = call.redirection(response, client);
         return moved == null ? answer(response, kept) : moved;
     }

@@ -86,7 +86,14 @@ abstract class WriterCall implements Intent, Intent.Facts, Forwardable {
             return onlyLooks()
                     ? new Outcome.Done(Errors.HEAP_FULL)
                     : new Outcome.Refused(HeapFull.WHY);
+        } finally {
+            runs.undoUnused();
         }
+    }
+
+    /// Undoes its effects outside the data, because the writer's answer has none of its results.
+    final void undo() {
+        runs.undoAll();
     }
 
     private Outcome runInBatch(Writing writing) {
