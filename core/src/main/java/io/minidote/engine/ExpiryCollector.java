@@ -532,7 +532,7 @@ final class ExpiryCollector implements ExpiredKeys {
         shown = view.time();
         isBehind = context.state.counted().isPaused();
         var front = isBehind ? context.state.counted() : ExpiryFront.at(shown.millis());
-        context.keyChangeFeed.passes(shown, front);
+        context.keyChangeFeed.made(view, front);
         index().hide(front, context.state);
     }
 

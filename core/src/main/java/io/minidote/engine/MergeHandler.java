@@ -327,8 +327,8 @@ final class MergeHandler {
         context.lifecycle.leave().ifPresent(leave -> leave.needed = context.delivered());
         context.directDependencies.merged();
         context.watches.merged(context.delivered());
-        context.keyChangeFeed.merged(context.delivered());
-        context.blockedUpdates.merged();
+        context.keyChangeFeed.merged();
+        context.blockedUpdates.retryAll();
         context.outbox.countMerge();
         context.changed = true;
         context.outbox.emit(new Action.Adopt(context.saved()));

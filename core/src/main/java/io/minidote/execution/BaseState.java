@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.replica.ReadMark;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.clock.HybridTime;
@@ -23,6 +24,11 @@ interface BaseState {
 
     /// See [io.minidote.replica.Writing#fetch].
     default void fetch(Bytes bucket, List<Bytes> keys) {}
+
+    /// Whether a wrong clock may have hidden content of a key since it was read here.
+    default boolean mayHaveReturned(ReadMark read, Slot slot) {
+        return false;
+    }
 
     Membership membership();
 

@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.replica.ExpirySettings;
 import static io.minidote.execution.KeyExpiryIndex.LEFT_OVER;
 import static io.minidote.execution.KeyExpiryIndex.NONE;
 
@@ -21,9 +22,8 @@ import java.util.function.Supplier;
 /// Index of all that expires in the working state: keys, and fields of maps.
 public final class ExpiryIndex {
 
-    /// Maximum expired keys that one step of a replica counts and reports; the same number of maps
-    /// with expired fields. Later steps take the others.
-    public static final int STEP = 10_000;
+    /// Maximum keys that one walk through the index visits. Later walks take the others.
+    public static final int STEP = ExpirySettings.PER_STEP;
 
     private final Supplier<ObjectsBuilder> objects;
     private final KeyExpiryIndex keys;
@@ -139,6 +139,23 @@ public final class ExpiryIndex {
         var found = new ArrayList<Location>();
         showing.forEachBetween(hidden, front, (location, _) -> found.add(location));
         return found;
+    }
+
+    /// The keys with content that clients see at `from` and not at `upTo`, at most `most`.
+    List<Location> expiringBetween(long from, long upTo, int most) {
+        var time = HybridTime.ofMillis(from);
+        var found = new LinkedHashSet<>(keys.withDeferred(from + 1, upTo, most, _ -> true));
+        if (found.size() >= most) {
+            return List.copyOf(found);
+        }
+        for (var location : maps.withDeferred(LEFT_OVER, upTo, Integer.MAX_VALUE, _ -> true)) {
+            var slot = objects.get().slot(location.bucket(), location.key());
+            var due = ofFields(slot, from);
+            if (found.size() < most && due != NONE && due <= upTo && !slot.isOver(time)) {
+                found.add(location);
+            }
+        }
+        return List.copyOf(found);
     }
 
     /// See [KeyExpiryIndex#reach]; for keys and fields.

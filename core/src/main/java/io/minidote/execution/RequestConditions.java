@@ -96,11 +96,14 @@ public final class RequestConditions implements Writing.Conditions {
             isLatest &= look.since().equals(seen);
         }
         return !isLatest && request.surroundings.touched().test(looks)
-                || looks.stream()
-                        .filter(ReadMark::held)
-                        .map(look -> request.keys.open(look.bucket(), look.key()))
-                        .anyMatch(key ->
-                                !key.newest.showsAny(request.rules.isOver(key), request.time()));
+                || looks.stream().anyMatch(this::isChangedByTime);
+    }
+
+    /// Whether a key has expired or returned since it was read.
+    private boolean isChangedByTime(ReadMark look) {
+        var key = request.keys.open(look.bucket(), look.key());
+        return key.newest.showsAny(request.rules.isOver(key), request.time()) != look.held()
+                || request.base.mayHaveReturned(look, key.newest);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.minidote.execution;
 
 import io.minidote.membership.Folds;
+import io.minidote.replica.ReadMark;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -57,6 +58,8 @@ public final class WorkingState implements BaseState {
     private ObjectsBuilder objects;
     private Stabilizer stabilizer = new Stabilizer();
     private ExpiryIndex expiryIndex = new ExpiryIndex(this::builder);
+
+    private final ReturnedKeys returnedKeys = new ReturnedKeys(this::expiryIndex);
 
     /// Receives each changed key while a [StateMerge] is in progress.
     private @Nullable Consumer<Location> observer;
@@ -238,6 +241,15 @@ public final class WorkingState implements BaseState {
     /// See [ObjectsBuilder#forEachAt].
     public void forEachAt(Bytes bucket, int place, BiConsumer<Bytes, Slot> action) {
         objects.forEachAt(bucket, place, action);
+    }
+
+    public ReturnedKeys returnedKeys() {
+        return returnedKeys;
+    }
+
+    @Override
+    public boolean mayHaveReturned(ReadMark read, Slot slot) {
+        return returnedKeys.mayInclude(read, slot);
     }
 
     public ExpiryIndex expiryIndex() {
@@ -683,6 +695,7 @@ public final class WorkingState implements BaseState {
                 level(),
                 expiryIndex.next(time),
                 strong(),
-                move());
+                move(),
+                returnedKeys.count());
     }
 }

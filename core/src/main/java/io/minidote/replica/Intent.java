@@ -1,5 +1,7 @@
 package io.minidote.replica;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.BooleanSupplier;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.state.Location;
@@ -56,7 +58,8 @@ public interface Intent {
                                             answer.apply(expects.otherwise()),
                                             expects.again().once(request, answer),
                                             expects.meanwhile(),
-                                            expects.retry());
+                                            expects.retry(),
+                                            expects.isHeld());
                         },
                 facts().bytes(),
                 Optional.of(request),
@@ -134,13 +137,16 @@ public interface Intent {
         /// @param again what is tried then, as often as it expects something
         /// @param meanwhile changes that are made when the wait begins, if there is room for them
         /// @param retry the time after which it is tried again without a change; zero for never
+        /// @param isHeld null unless the door holds it back although its object exists. Once this
+        ///   gives false, it is tried again before all requests that arrive later
         record Expects(
                 List<Key<?, ?, ?>> objects,
                 Duration atMost,
                 Object otherwise,
                 Intent again,
                 List<Change<?, ?, ?>> meanwhile,
-                Duration retry)
+                Duration retry,
+                @Nullable BooleanSupplier isHeld)
                 implements Outcome {
 
             /// Nothing is expected for longer.
@@ -154,13 +160,13 @@ public interface Intent {
 
             public Expects(
                     List<Key<?, ?, ?>> objects, Duration atMost, Object otherwise, Intent again) {
-                this(objects, atMost, otherwise, again, List.of(), Duration.ZERO);
+                this(objects, atMost, otherwise, again, List.of(), Duration.ZERO, null);
             }
 
             /// The same with something else around what is tried again.
             public Expects with(UnaryOperator<Intent> around) {
                 return new Expects(
-                        objects, atMost, otherwise, around.apply(again), meanwhile, retry);
+                        objects, atMost, otherwise, around.apply(again), meanwhile, retry, isHeld);
             }
         }
     }

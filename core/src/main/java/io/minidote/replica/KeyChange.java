@@ -44,7 +44,10 @@ public sealed interface KeyChange {
     /// @param after whether there is still anything to see at the key
     record FieldsExpired(Bytes bucket, Bytes key, boolean after) implements OfKey {}
 
-    /// Any key may have changed: the state of another replica was merged, and its changes are not
-    /// known one by one.
+    /// The key, or fields of its map, had expired and are visible again: the time has gone back.
+    record Returned(Bytes bucket, Bytes key) implements OfKey {}
+
+    /// Any key may have changed. The state of another replica was merged, or more keys have
+    /// returned than one step reports.
     record AnyKey() implements KeyChange {}
 }

@@ -7,4 +7,11 @@ import io.minidote.clock.VectorClock;
 ///
 /// @param since the clock of the view that was looked at
 /// @param held whether the key showed anything there
-public record ReadMark(Bytes bucket, Bytes key, VectorClock since, boolean held) {}
+/// @param returns the [io.minidote.state.View#returns] of that view
+public record ReadMark(Bytes bucket, Bytes key, VectorClock since, boolean held, long returns) {
+
+    /// A key that was read at another replica, whose count of returns means nothing here.
+    public ReadMark(Bytes bucket, Bytes key, VectorClock since, boolean held) {
+        this(bucket, key, since, held, Long.MAX_VALUE);
+    }
+}

@@ -178,7 +178,7 @@ public interface ReplicaAccess {
     /// view that shows it, and one at a time. The listener must not block: it runs on the thread
     /// that steps the replica, which may change from one report to the next. While there are
     /// listeners, every change costs a little more. Of a merged state only the merge is reported
-    /// ([KeyChange.AnyKey]).
+    /// ([KeyChange.AnyKey]). Expiries may follow later views: see [View#asReported].
     ///
     /// @return ends it, from any thread
     Runnable notice(Consumer<KeyChange> listener);

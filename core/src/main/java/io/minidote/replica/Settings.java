@@ -80,25 +80,33 @@ public record Settings(
                 new Eviction());
     }
 
+    public Settings with(ExpirySettings expiring) {
+        return with(startedOver, memory, dedup, release, expiring);
+    }
+
     public Settings with(MemoryLimit memory) {
-        return with(startedOver, memory, dedup, release);
+        return with(startedOver, memory, dedup, release, expiring);
     }
 
     public Settings with(DedupWindow dedup) {
-        return with(startedOver, memory, dedup, release);
+        return with(startedOver, memory, dedup, release, expiring);
     }
 
     public Settings with(Release release) {
-        return with(startedOver, memory, dedup, release);
+        return with(startedOver, memory, dedup, release, expiring);
     }
 
     /// The same settings after the data of a forgotten replica was archived.
     public Settings afterStartingOver() {
-        return with(true, memory, dedup, release);
+        return with(true, memory, dedup, release, expiring);
     }
 
     private Settings with(
-            boolean startedOver, MemoryLimit memory, DedupWindow dedup, Release release) {
+            boolean startedOver,
+            MemoryLimit memory,
+            DedupWindow dedup,
+            Release release,
+            ExpirySettings expiring) {
         return new Settings(
                 peers,
                 seeds,

@@ -21,6 +21,7 @@ public sealed interface WatchEvent {
     }
 
     /// The events up to `clock` can't be reported one by one: a state was merged, or they are too
-    /// old. Read everything again, at this clock.
+    /// old. A gap also follows the correction of a wrong clock that has hidden a watched key. Read
+    /// everything again, at this clock.
     record Gap(VectorClock clock) implements WatchEvent {}
 }

@@ -78,6 +78,11 @@ public final class Objects implements Weighed {
         return maker.map(builder -> builder.tables).orElseGet(Tables::new);
     }
 
+    /// The expiries that the numbers of keys include. Listeners have got them with these objects.
+    public ExpiryFront counted() {
+        return counted;
+    }
+
     /// The same objects for a reader from which they can be taken back.
     public Objects lend() {
         return new Objects(all(), weight, counts, counted, maker);

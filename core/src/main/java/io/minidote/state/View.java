@@ -24,6 +24,8 @@ import java.util.function.Consumer;
 /// @param nextExpiry no further content expires before this time, in milliseconds since 1970
 /// @param strong the rules of strong keys
 /// @param move the part of this cluster in a move to another database
+/// @param returns counts how often expired content has returned since the start of the replica,
+///   because its time went back
 public record View(
         VectorClock clock,
         VectorClock stable,
@@ -34,7 +36,8 @@ public record View(
         int level,
         long nextExpiry,
         StrongKeys strong,
-        Move move) {
+        Move move,
+        long returns) {
 
     /// The [#nextExpiry] of a view in which no further content expires.
     public static final long NEVER = Long.MAX_VALUE;
@@ -68,7 +71,8 @@ public record View(
                 level,
                 nextExpiry,
                 StrongKeys.of(objects.get(StrongKeys.KEY)),
-                Move.of(objects.get(Move.KEY)));
+                Move.of(objects.get(Move.KEY)),
+                0);
     }
 
     /// A view that derives the format level from its objects.
@@ -107,7 +111,8 @@ public record View(
                 level,
                 nextExpiry,
                 strong,
-                move);
+                move,
+                returns);
     }
 
     /// Whether content may have expired since this view was made.
@@ -122,18 +127,30 @@ public record View(
         if (!isOutdated(now)) {
             return this;
         }
-        var later = time.max(HybridTime.at(now.instant()));
+        return withTime(time.max(HybridTime.at(now.instant())));
+    }
+
+    /// The same at the time up to which listeners have got the expiries of a key. That is earlier
+    /// than [#time] while many keys expire together, because each view reports only a part of them.
+    /// A copy that follows the reports may still have the content that this shows.
+    public View asReported(Location key) {
+        var front = objects.counted();
+        return front.isPaused() ? withTime(front.timeOf(key.bucket(), key.key())) : this;
+    }
+
+    private View withTime(HybridTime other) {
         return new View(
                 clock,
                 stable,
-                later,
+                other,
                 objects,
                 membership,
                 answers,
                 level,
                 nextExpiry,
                 strong,
-                move);
+                move,
+                returns);
     }
 
     public <S extends Crdt<S, O, E>, O, E> S read(Key<S, O, E> key) {

@@ -1,5 +1,6 @@
 package io.minidote.watch;
 
+import java.util.function.BooleanSupplier;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StreamEffect;
@@ -7,7 +8,6 @@ import io.minidote.replica.CallId;
 import io.minidote.replica.Intent;
 import io.minidote.state.Location;
 import io.minidote.transaction.Effect;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -52,6 +52,10 @@ public final class BlockedUpdates {
     /// The next attempt of each update that is also tried without a change.
     private final Map<Update, Instant> retries = new TreeMap<>(BY_TIME);
 
+    /// The updates that a pause holds back although their objects exist, with the test for that.
+    private final Map<Update, BooleanSupplier> held =
+            new TreeMap<>(Comparator.comparingLong(Update::number));
+
     private long next;
 
     /// @param most `limit.expecting-requests`
@@ -77,7 +81,7 @@ public final class BlockedUpdates {
         var update = new Update(next++, id, expects, now.plus(expects.atMost()));
         updates.put(id, update);
         byTime.add(update);
-        retry(update, expects.retry(), now);
+        waitsOn(update, expects, now);
         for (var object : expects.objects()) {
             expected.computeIfAbsent(Location.of(object), _ -> new LinkedHashMap<>())
                     .computeIfAbsent(object, _ -> new TreeMap<>())
@@ -85,11 +89,21 @@ public final class BlockedUpdates {
         }
     }
 
-    /// Lets an update be tried again after a delay, unless that is zero or an attempt is planned.
-    public void retry(Update update, Duration delay, Instant now) {
-        if (delay.isPositive()) {
-            retries.putIfAbsent(update, now.plus(delay));
+    /// Plans the next attempt of an update that continues to wait, unless one is planned.
+    ///
+    /// @param outcome that of its latest attempt
+    public void waitsOn(Update update, Intent.Outcome.Expects outcome, Instant now) {
+        if (outcome.retry().isPositive()) {
+            retries.putIfAbsent(update, now.plus(outcome.retry()));
         }
+        var isHeld = outcome.isHeld();
+        if (isHeld != null) {
+            held.put(update, isHeld);
+        }
+    }
+
+    private void touch(Update update) {
+        update.expects().objects().forEach(object -> touched.add(Location.of(object)));
     }
 
     /// Removes and returns an update, if it waits.
@@ -110,6 +124,9 @@ public final class BlockedUpdates {
         updates.remove(update.id());
         byTime.remove(update);
         retries.remove(update);
+        if (held.remove(update) != null) {
+            touch(update); // the updates behind it have not been tried
+        }
         for (var object : update.expects().objects()) {
             expected.computeIfPresent(
                     Location.of(object),
@@ -126,7 +143,17 @@ public final class BlockedUpdates {
     }
 
     /// Removes and returns the updates whose time has passed. Notes those that are to be retried.
+    ///
+    /// A tick begins each turn. So the updates that a pause has held are served before any request
+    /// that was admitted after its end.
     public List<Update> late(Instant now) {
+        for (var each = held.entrySet().iterator(); each.hasNext(); ) {
+            var entry = each.next();
+            if (!entry.getValue().getAsBoolean()) {
+                touch(entry.getKey());
+                each.remove();
+            }
+        }
         var late = new ArrayList<Update>();
         while (!byTime.isEmpty() && !byTime.getFirst().until().isAfter(now)) {
             late.add(byTime.getFirst());
@@ -136,7 +163,7 @@ public final class BlockedUpdates {
             var retry = each.next();
             if (!retry.getValue().isAfter(now)) {
                 var expects = retry.getKey().expects();
-                expects.objects().forEach(object -> touched.add(Location.of(object)));
+                touch(retry.getKey());
                 if (expects.retry().isPositive()) {
                     retry.setValue(now.plus(expects.retry()));
                 } else {
@@ -169,8 +196,8 @@ public final class BlockedUpdates {
         }
     }
 
-    /// A state was merged: any object may have been created.
-    public void merged() {
+    /// Any object may have appeared: a state was merged, or expired keys have returned.
+    public void retryAll() {
         touched.addAll(expected.keySet());
     }
 

@@ -1,13 +1,12 @@
 package io.minidote.watch;
 
+import io.minidote.execution.ReturnedKeys;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
-import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.Upgrade;
@@ -29,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /// Reports the changes of all keys to listeners, each after the view that shows it. Without
@@ -38,14 +36,18 @@ import java.util.function.Supplier;
 /// After the merge of a state only the merge is reported, because its changed keys are not known.
 ///
 /// If many keys expire together, each view reports a part of them. A key that changes before its
-/// turn is reported at once, so its expiry precedes its change.
+/// turn is reported at once, so its expiry precedes its change. See [View#asReported].
+///
+/// If the time goes back, the keys that [return][ReturnedKeys] are reported with the first view
+/// that shows them.
 public final class KeyChangeFeed {
 
-    /// @param isIn whether a view shows it
-    private record Step(Predicate<View> isIn, List<KeyChange> notices) {}
+    /// A view, and the changes since the view that was made before it.
+    private record Step(View view, List<KeyChange> notices) {}
 
     private final WorkingState state;
     private final Supplier<HybridTime> clock;
+    private final int perStep;
     private boolean wanted;
     private boolean isEvicting;
 
@@ -62,16 +64,18 @@ public final class KeyChangeFeed {
     private ExpiryFront reported = ExpiryFront.START;
 
     /// Changed keys that [#reported] has yet to pass, with the times up to which they are reported.
-    private final Map<Location, HybridTime> ahead = new HashMap<>(); // never iterated
+    private final Map<Location, HybridTime> ahead = new HashMap<>(); // its order has no effect
 
-    /// The time of the newest view.
-    private HybridTime newest = HybridTime.ZERO;
+    /// The changes since the newest view was made.
+    private List<KeyChange> notices = new ArrayList<>();
 
-    /// Changes that are not published yet.
+    /// The views that are not published yet.
     private final Deque<Step> coming = new ArrayDeque<>();
 
-    /// @param clock the current time
-    public KeyChangeFeed(WorkingState state, Supplier<HybridTime> clock) {
+    /// @param clock the current time; it reports a step back to [#wentBack] first
+    /// @param perStep the maximum number of expiries that precede one transaction
+    public KeyChangeFeed(WorkingState state, Supplier<HybridTime> clock, int perStep) {
+        this.perStep = perStep;
         this.state = state;
         this.clock = clock;
     }
@@ -82,6 +86,7 @@ public final class KeyChangeFeed {
         }
         wanted = told;
         before.clear();
+        notices.clear();
         coming.clear();
         ahead.clear();
     }
@@ -97,15 +102,15 @@ public final class KeyChangeFeed {
     }
 
     /// Changes are about to be applied. They may remove expired content from the index.
-    public void before(Dot first) {
+    public void before() {
         if (wanted) {
             now = clock.get();
             if (now.millis() != reported.millis()
                     && !reported.isPaused()
                     && !state.counted().isPaused()) {
-                var front = state.expiryIndex().reach(reported, now.millis(), ExpiryIndex.STEP);
+                var front = state.expiryIndex().reach(reported, now.millis(), perStep);
                 if (!front.isPaused()) {
-                    add(first, expiredUpTo(front));
+                    reportUpTo(front);
                 }
             }
         }
@@ -114,25 +119,22 @@ public final class KeyChangeFeed {
     /// A request of this replica has been applied.
     public void after(Dot first, TransactionBuilder request) {
         if (wanted) {
-            var notices = new ArrayList<KeyChange>(1);
             for (var key = request.firstKey(); key != null; key = key.next()) {
                 if (key.isChanged()) {
                     note(
                             first,
                             key.location(),
                             new Changing(key.before(), key.effects()),
-                            key.after(),
-                            notices);
+                            key.after());
                 }
             }
-            add(first, notices);
         }
     }
 
     /// A whole transaction is about to be applied.
     public void before(Tagged<Transaction> tagged) {
         if (wanted) {
-            before(tagged.first());
+            before();
             for (var effect : tagged.payload().effects()) {
                 before.computeIfAbsent(
                                 Location.of(effect.key()),
@@ -146,18 +148,15 @@ public final class KeyChangeFeed {
     /// The transaction has been applied.
     public void after(Tagged<Transaction> tagged) {
         if (!before.isEmpty()) {
-            var notices = new ArrayList<KeyChange>();
             before.forEach((location, change) ->
-                    note(tagged.first(), location, change, state.slot(location), notices));
+                    note(tagged.first(), location, change, state.slot(location)));
             before.clear();
-            add(tagged.first(), notices);
         }
     }
 
-    private void note(
-            Dot first, Location location, Changing change, Slot after, List<KeyChange> notices) {
+    private void note(Dot first, Location location, Changing change, Slot after) {
         if (reported.common() < now.millis()) {
-            reportAhead(location, change.before(), after, notices);
+            reportAhead(location, change.before(), after);
         }
         var was = change.before().showsAny(now);
         var is = after.showsAny(now);
@@ -180,7 +179,7 @@ public final class KeyChangeFeed {
         }
     }
 
-    private void reportAhead(Location location, Slot before, Slot after, List<KeyChange> notices) {
+    private void reportAhead(Location location, Slot before, Slot after) {
         expiry(location, before, now).ifPresent(notices::add);
         if (expiry(location, after, now).isPresent()) {
             ahead.put(location, now);
@@ -216,22 +215,23 @@ public final class KeyChangeFeed {
                 && !(removesHiddenFields(effect, before) && removesHiddenFields(effect, after));
     }
 
-    private void add(Dot first, List<KeyChange> notices) {
-        add(view -> view.clock().contains(first), notices);
-    }
-
     /// The state of another replica has been merged.
-    ///
-    /// @param clock the clock after the merge
-    public void merged(VectorClock clock) {
+    public void merged() {
         if (wanted) {
-            add(view -> view.clock().covers(clock), List.of(new KeyChange.AnyKey()));
+            notices.add(new KeyChange.AnyKey());
         }
     }
 
-    private void add(Predicate<View> isIn, List<KeyChange> notices) {
-        if (!notices.isEmpty()) {
-            coming.add(new Step(isIn, notices));
+    /// The time has gone back. Content that returns is reported now, and again when it expires.
+    public void wentBack(ReturnedKeys.Setback setback) {
+        var time = HybridTime.ofMillis(setback.millis());
+        reported = reported.min(ExpiryFront.at(setback.millis()));
+        ahead.replaceAll((_, each) -> each.compareTo(time) < 0 ? each : time);
+        var keys = setback.keys();
+        if (wanted && keys == null) {
+            notices.add(new KeyChange.AnyKey());
+        } else if (wanted && keys != null) {
+            keys.forEach(key -> notices.add(new KeyChange.Returned(key.bucket(), key.key())));
         }
     }
 
@@ -245,24 +245,21 @@ public final class KeyChangeFeed {
         return removal.resets().stream().noneMatch(reset -> map.get(reset.field()).exists());
     }
 
-    /// A view with this time was made, so keys and fields may have expired.
+    /// A view was made, so keys and fields may have expired.
     ///
     /// @param front the expiries that it has counted
-    public void passes(HybridTime time, ExpiryFront front) {
+    public void made(View view, ExpiryFront front) {
         if (wanted) {
-            // After the correction of a clock, no published view may ever have this time.
-            add(
-                    view -> view.time().compareTo(time) >= 0 || newest.compareTo(time) < 0,
-                    expiredUpTo(front.isPaused() ? front.max(reported) : front));
+            reportUpTo(front.isPaused() ? front.max(reported) : front);
+            coming.add(new Step(view, notices));
+            notices = new ArrayList<>();
         } else {
-            reported = ExpiryFront.at(time.millis());
+            reported = ExpiryFront.at(view.time().millis());
         }
-        newest = time;
     }
 
-    /// The expiries that are not reported yet.
-    private List<KeyChange> expiredUpTo(ExpiryFront front) {
-        var notices = new ArrayList<KeyChange>();
+    /// Adds the expiries that are not reported yet.
+    private void reportUpTo(ExpiryFront front) {
         var index = state.expiryIndex();
         if (reported.millis() > 0 && reported.isBefore(front) && !index.isEmpty()) {
             index.keys()
@@ -279,7 +276,6 @@ public final class KeyChangeFeed {
         if (!state.counted().isPaused()) {
             ahead.clear();
         }
-        return notices;
     }
 
     /// The expiry of a key or of its fields by a time, unless it is reported.
@@ -309,14 +305,21 @@ public final class KeyChangeFeed {
         return ahead.isEmpty() ? time : time.max(ahead.getOrDefault(location, time));
     }
 
-    /// Reports the changes that a new view shows.
+    /// Reports the changes that a new view shows. Views that were made before it may have been
+    /// skipped.
+    @SuppressWarnings("ReferenceEquality")
     public void published(View view, Consumer<Action> out) {
-        var notices = new ArrayList<KeyChange>();
-        while (!coming.isEmpty() && coming.element().isIn().test(view)) {
-            notices.addAll(coming.remove().notices());
+        if (coming.isEmpty() || coming.stream().noneMatch(each -> each.view() == view)) {
+            return; // it was made before the first listener came
         }
-        if (!notices.isEmpty()) {
-            out.accept(new Action.Notify(notices));
+        var shown = new ArrayList<KeyChange>();
+        Step step;
+        do {
+            step = coming.remove();
+            shown.addAll(step.notices());
+        } while (step.view() != view);
+        if (!shown.isEmpty()) {
+            out.accept(new Action.Notify(shown));
         }
     }
 }

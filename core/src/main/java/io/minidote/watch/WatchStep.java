@@ -1,5 +1,6 @@
 package io.minidote.watch;
 
+import io.minidote.execution.ReturnedKeys;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.transaction.Announcement;
@@ -15,6 +16,9 @@ sealed interface WatchStep {
 
     /// The messages published by the transaction that ends with this dot.
     record Announced(Dot last, List<Announcement> announced) implements WatchStep {}
+
+    /// Expired content has returned.
+    record Returned(ReturnedKeys.Setback setback) implements WatchStep {}
 
     /// A state was merged; `clock` is the clock after that.
     record Merged(VectorClock clock) implements WatchStep {}

@@ -1,5 +1,6 @@
 package io.minidote.watch;
 
+import io.minidote.execution.ReturnedKeys;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
@@ -47,6 +48,11 @@ public final class Watches {
             return objects.isEmpty() || from.contains(last)
                     ? List.of()
                     : objects.stream().filter(this::has).distinct().toList();
+        }
+
+        /// Whether it has one of these keys; null stands for all keys.
+        boolean hasAny(@Nullable List<Location> keys) {
+            return keys == null || keys.stream().anyMatch(key -> has(key.expiry()));
         }
 
         private boolean has(Key<?, ?, ?> object) {
@@ -119,11 +125,16 @@ public final class Watches {
         coming.add(new WatchStep.Merged(clock));
     }
 
+    /// Expired content has returned. No transaction has caused that, so its watches get a gap.
+    public void returned(ReturnedKeys.Setback setback) {
+        coming.add(new WatchStep.Returned(setback));
+    }
+
     /// Reports the changes that a new view shows.
     public void published(View view, Consumer<Action> out) {
         var changed = new ArrayList<ChangedObjects>();
         var isKnown = latest != ViewChanges.NONE;
-        while (!coming.isEmpty() && isIn(view.clock(), coming.element())) {
+        while (!coming.isEmpty() && isIn(view, coming.element())) {
             switch (coming.remove()) {
                 case WatchStep.Delivered step -> {
                     past.add(step);
@@ -143,6 +154,12 @@ public final class Watches {
                 }
                 case WatchStep.Announced(_, var announced) ->
                         out.accept(new Action.Announce(announced));
+                case WatchStep.Returned(var setback) ->
+                        watches.forEach((number, watch) -> {
+                            if (watch.hasAny(setback.keys())) {
+                                tellGap(number, view.membership(), out);
+                            }
+                        });
                 case WatchStep.Merged(var clock) -> {
                     past.clear();
                     shown = clock;
@@ -178,8 +195,10 @@ public final class Watches {
         return keyHashes;
     }
 
-    private static boolean isIn(VectorClock clock, WatchStep step) {
+    private static boolean isIn(View view, WatchStep step) {
+        var clock = view.clock();
         return switch (step) {
+            case WatchStep.Returned(var setback) -> view.returns() >= setback.number();
             case WatchStep.Delivered delivered -> clock.contains(delivered.last());
             case WatchStep.Announced(var last, _) -> clock.contains(last);
             case WatchStep.Merged(var merged) -> clock.covers(merged);
@@ -204,7 +223,7 @@ public final class Watches {
                     switch (steps.next()) {
                         case WatchStep.Delivered step ->
                                 !seen.contains(step.last()) && touches(step, since, hashes);
-                        case WatchStep.Announced _ -> false;
+                        case WatchStep.Announced _, WatchStep.Returned _ -> false;
                         case WatchStep.Merged(var merged) -> !seen.covers(merged);
                     };
             if (touches) {
@@ -258,7 +277,7 @@ public final class Watches {
                                                     && it.objects().all().stream()
                                                             .map(Location::of)
                                                             .anyMatch(key);
-                                    case WatchStep.Announced _ -> false;
+                                    case WatchStep.Announced _, WatchStep.Returned _ -> false;
                                     case WatchStep.Merged(var merged) -> !since.covers(merged);
                                 });
     }

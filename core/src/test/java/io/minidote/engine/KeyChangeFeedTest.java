@@ -54,6 +54,7 @@ class KeyChangeFeedTest {
         return machine.notices.stream()
                 .map(notice ->
                         switch (notice) {
+                            case KeyChange.Returned _ -> "returned";
                             case KeyChange.Expired _ -> "expired";
                             case KeyChange.FieldsExpired _ -> "fields expired";
                             case KeyChange.AnyKey _ -> "any key";

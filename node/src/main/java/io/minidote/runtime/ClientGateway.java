@@ -142,7 +142,8 @@ public final class ClientGateway {
                         last.level(),
                         View.NEVER,
                         last.strong(),
-                        last.move());
+                        last.move(),
+                        last.returns());
         noticed(new KeyChange.AnyKey());
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.engine.context;
 
+import io.minidote.clock.HybridTime;
 import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
@@ -24,7 +25,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.ChangeListener;
-import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
@@ -151,7 +151,7 @@ public final class ReplicaContext {
                         silentAfter);
         removalDecision = new RemovalDecision(self, silentAfter);
         watches = new Watches(settings.watches(), settings.freshCluster(), saved.view().clock());
-        keyChangeFeed = new KeyChangeFeed(state, time::expiry);
+        keyChangeFeed = new KeyChangeFeed(state, this::followExpiry, settings.expiring().perStep());
         blockedUpdates = new BlockedUpdates(settings.expectingRequests());
         rightsDemand = new RightsDemand(settings.limits().retryAfter());
         transit = new Transit(settings.freshCluster(), settings.limits().retryAfter(), this::send);
@@ -266,12 +266,13 @@ public final class ReplicaContext {
     public View view() {
         time.hybrid().reach(time.ofDay());
         var last = time.hybrid().last();
-        var expiry = time.expiry();
+        var expiry = followExpiry();
         return state.view(
                 delivered(),
                 stability.stable(),
                 state.expiryIndex().isEmpty() && last.compareTo(expiry) < 0 ? last : expiry,
-                hasBegun() ? ExpiryIndex.STEP : Integer.MAX_VALUE); // no client waits for the first
+                // No client waits for the first view.
+                hasBegun() ? settings.expiring().perStep() : Integer.MAX_VALUE);
     }
 
     /// The whole state, up to the latest append.
@@ -329,6 +330,25 @@ public final class ReplicaContext {
         transit.tick(time.steady());
         stability.ignoreTimesAfter(time.hybrid().horizon());
         outbox.timeMarker.tick(time.ofDay(), time.steady());
+        var _ = followExpiry();
+    }
+
+    /// Returns [ReplicaTime#expiry]. If that has gone back, it first reports the content that
+    /// returns to all parts that report changes.
+    public HybridTime followExpiry() {
+        var now = time.expiry();
+        var setback =
+                state.returnedKeys()
+                        .follow(now.millis(), time.steady(), settings.expiring().perStep());
+        if (setback != null) {
+            keyChangeFeed.wentBack(setback);
+            if (setback.isVisible()) {
+                watches.returned(setback);
+                blockedUpdates.retryAll();
+                changed = true;
+            }
+        }
+        return now;
     }
 
     // --- applied transactions

@@ -108,7 +108,8 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         var start =
                 new Stamp(first, first, view == null ? after : view.clock(), context.time.next());
         // A clock may have been corrected since: what the view hides stays hidden.
-        var now = view == null ? context.time.expiry() : context.time.expiry().max(view.time());
+        var expiry = context.followExpiry();
+        var now = view == null ? expiry : expiry.max(view.time());
         var isUnopposed = view == null && !context.hasOldView && context.state.isAlone();
         out.limit(context.settings.limits().transactionBytes() + BEYOND);
         open =
@@ -175,7 +176,7 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         for (var i = 0; i < effects.size(); i++) {
             context.changedObjects.add(effects.get(i).key(), request.leavesAsItIs(effects.get(i)));
         }
-        context.keyChangeFeed.before(first);
+        context.keyChangeFeed.before();
         request.install(context.state);
         context.keyChangeFeed.after(first, request);
         context.blockedUpdates.delivered(effects);

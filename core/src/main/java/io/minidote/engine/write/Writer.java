@@ -303,8 +303,7 @@ public final class Writer {
     /// @return whether it is answered
     private boolean tryAgain(BlockedUpdates.Update update) {
         var expects = execute(update.id(), null, update.expects().again());
-        expects.ifPresent(
-                it -> context.blockedUpdates.retry(update, it.retry(), context.time.steady()));
+        expects.ifPresent(it -> context.blockedUpdates.waitsOn(update, it, context.time.steady()));
         return expects.isEmpty();
     }
 

@@ -83,7 +83,9 @@ final class DoorNode implements ReplicaAccess {
         this.replicas = replicas;
         self = new ReplicaId(name, 1);
         var settings =
-                Settings.of(peers, 7).with(new MemoryLimit(Replicas.MEMORY, Replicas.MEMORY));
+                Settings.of(peers, 7)
+                        .with(new MemoryLimit(Replicas.MEMORY, Replicas.MEMORY))
+                        .with(replicas.expiring);
         eviction = settings.eviction();
         transfers =
                 new StatesInMemory(

@@ -34,6 +34,8 @@ class FollowerTest extends OneDoor {
 
     private static final int ROUNDS = Boolean.getBoolean("minidote.long") ? 400 : 20;
 
+    private static final int PER_STEP = 10;
+
     /// `#` is a digit, and `@` a recent id of the stream.
     private static final List<String> WRITES =
             List.of(
@@ -91,7 +93,7 @@ return all
 
     @TempDir private Path folder;
 
-    private final Replicas replicas = Replicas.running("a", "b");
+    private final Replicas replicas = Replicas.reporting(PER_STEP, "a", "b");
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private RedisDoor door;
     private RespClient a;
@@ -243,6 +245,55 @@ return all
     static List<Program> theFollowerHasTheMergedWritesOfBothReplicas() {
         return Cases.first(
                 1, Program.VALKEY, Program.REDIS_6, Program.REDIS_SERVER, Program.REDIS_8);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"key", "only field", "one field"})
+    void nothingStaysOfManyKeysWithOneDeadline(String kind) throws IOException {
+        follow(Program.REDIS_SERVER);
+        var keys = 20 * PER_STEP;
+        var due = replicas.now().plusSeconds(600).toEpochMilli();
+        var fields = kind.equals("one field") ? "'f', 'v', 'lasting', 'v'" : "'f', 'v'";
+        var expire =
+                kind.equals("key") ? "'PEXPIREAT', i, %d" : "'HPEXPIREAT', i, %d, 'FIELDS', 1, 'f'";
+        var script =
+                "for i = 1, ARGV[1] do redis.call('HSET', i, %s) redis.call(%s) end"
+                        .formatted(fields, expire.formatted(due));
+        assertThat(a.ask("EVAL", script, "0", "" + keys)).isEqualTo("nil");
+        catchUp();
+        replicas.pass(Duration.ofSeconds(601));
+        for (var step = 0; step < keys / PER_STEP; step++) {
+            catchUp();
+        }
+        assertThat(redis.ask("DBSIZE")).isEqualTo(kind.equals("one field") ? ":" + keys : ":0");
+        var count =
+                "local n = 0 for i = 1, ARGV[1] do n = n + redis.call('HEXISTS', i, 'f') end return n";
+        assertThat(redis.ask("EVAL", count, "0", "" + keys)).isEqualTo(":0");
+        assertThat(info(redis, "master_replid")).isEqualTo(history);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void keysAndFieldsReturnWhenAWrongClockIsCorrected(boolean isEarly) throws IOException {
+        var alone = Replicas.running("a"); // it has no peer to compare its clock with
+        door = closedLater(open(alone.node("a")));
+        a = closedLater(client(door));
+        a.ask("SET", "string", "v", "EX", "600");
+        a.ask("HSET", "hash", "f", "v", "lasting", "v");
+        a.ask("HEXPIRE", "hash", "600", "FIELDS", "1", "f");
+        if (isEarly) {
+            follow(Program.REDIS_SERVER);
+        }
+        alone.pass(Duration.ofHours(1));
+        if (!isEarly) {
+            follow(Program.REDIS_SERVER);
+        }
+        catchUp();
+        assertThat(redis.ask("EXISTS", "string")).isEqualTo(":0");
+        alone.pass(Duration.ofHours(-1));
+        catchUp();
+        assertThat(redis.ask("HLEN", "hash")).isEqualTo(":2");
+        assertSameData();
     }
 
     /// It would refuse a file with a document, and discard each transaction with a JSON command.

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis;
 
+import io.minidote.replica.ExpirySettings;
 import io.minidote.base.Bytes;
 import io.minidote.replica.Action;
 import io.minidote.replica.GroupStatus;
@@ -30,6 +31,8 @@ public final class Replicas {
 
     private record Delivery(DoorNode to, Input input) {}
 
+    final ExpirySettings expiring;
+
     private final Map<String, DoorNode> nodes = new LinkedHashMap<>();
     private final Deque<Delivery> deliveries = new ArrayDeque<>();
     private boolean connected = true;
@@ -50,13 +53,25 @@ public final class Replicas {
     /// How much more time has passed here than outside.
     private Duration passed = Duration.ZERO;
 
+    private Optional<Instant> stopped = Optional.empty();
+
     /// Replicas that have founded their cluster, or joined it. They keep all data in tables.
     public static Replicas running(String... names) {
         return running(Layout.TABLES, names);
     }
 
     static Replicas running(Layout layout, String... names) {
-        var replicas = new Replicas(layout, names);
+        return started(new Replicas(layout, ExpirySettings.USUAL, names));
+    }
+
+    /// The same with replicas that report this number of expired keys in one step.
+    static Replicas reporting(int perStep, String... names) {
+        var usual = ExpirySettings.USUAL;
+        var expiring = new ExpirySettings(usual.delay(), usual.keys(), perStep);
+        return started(new Replicas(Layout.TABLES, expiring, names));
+    }
+
+    private static Replicas started(Replicas replicas) {
         for (var i = 0; i < 20; i++) {
             replicas.tick(Instant.EPOCH.plusSeconds(i));
         }
@@ -65,10 +80,11 @@ public final class Replicas {
 
     /// Replicas that have not been told anything.
     Replicas(String... names) {
-        this(Layout.TABLES, names);
+        this(Layout.TABLES, ExpirySettings.USUAL, names);
     }
 
-    private Replicas(Layout layout, String... names) {
+    private Replicas(Layout layout, ExpirySettings expiring, String... names) {
+        this.expiring = expiring;
         for (var name : names) {
             var peers = new ArrayList<>(List.of(names));
             peers.remove(name);
@@ -93,11 +109,16 @@ public final class Replicas {
     }
 
     synchronized Instant now() {
-        return Instant.now().plus(passed);
+        return stopped.orElseGet(Instant::now).plus(passed);
+    }
+
+    /// From now on, time passes only by [#pass].
+    synchronized void stopTime() {
+        stopped = Optional.of(Instant.now());
     }
 
     /// Lets time pass at once, for all of them.
-    synchronized void pass(Duration time) {
+    public synchronized void pass(Duration time) {
         passed = passed.plus(time);
         tick(now());
     }

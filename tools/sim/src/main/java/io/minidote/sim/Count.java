@@ -103,6 +103,7 @@ public enum Count {
     ANNOUNCED,
     HEARD,
     HEARD_OF_A_GAP,
+    EXPIRIES_REPORTED_LATER,
     ABORTED,
     REFUSED,
     LATE,

@@ -108,6 +108,9 @@ final class RunningNode {
     /// Empty in a run without [Feature#BUSY_WRITER].
     private Optional<BusyWriter> writer = Optional.empty();
 
+    /// Empty in a run without [Feature#CHANGE_FEED].
+    private Optional<FeedFollower> follower = Optional.empty();
+
     /// The number of frames when a snapshot was last requested.
     private long captured;
 
@@ -153,6 +156,10 @@ final class RunningNode {
         revisits = new Revisits(run, self, folder, log, snapshots);
         comparisons = new ComparisonTraffic(run.agenda, new Chance(settings.freshCluster()));
         run.tell(new Event.MemoryLimited(self, settings.memory()));
+        if (run.has(Feature.CHANGE_FEED)) {
+            follower = Optional.of(new FeedFollower(run, self));
+            inbox.add(new Input.Notify(true));
+        }
         if (settings.release() != Release.ANNOUNCED) {
             run.tally.add(Count.EARLIER_RELEASE_STARTED);
         }
@@ -507,6 +514,7 @@ final class RunningNode {
             }
             append(group);
             points.stepped();
+            follower.ifPresent(it -> it.follow(published));
         } catch (IOException failed) {
             node.failed(failed);
         }
@@ -538,7 +546,10 @@ final class RunningNode {
                 run.tally.add(Count.ANNOUNCED);
                 run.tell(new Event.Announced(self, announcements));
             }
-            case Action.Notify(var notices) -> trace("notifies", notices, notices.size());
+            case Action.Notify(var notices) -> {
+                trace("notifies", notices, notices.size());
+                follower.ifPresent(it -> it.hear(notices));
+            }
             case Action.Tell(var watch, var event) -> {
                 trace("tells", event, watch);
                 if (listeners.containsKey(watch) && !listeners.get(watch).test(event)) {

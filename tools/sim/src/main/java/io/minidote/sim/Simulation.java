@@ -210,6 +210,9 @@ public final class Simulation {
         if (run.has(Feature.FAILOVER)) {
             movingClients.start();
         }
+        if (run.has(Feature.CHANGE_FEED)) {
+            new DeadlineClient(nodes, run).start();
+        }
         if (run.has(Feature.MOVE_HOLD)) {
             moveOperator.act();
         }

@@ -51,7 +51,10 @@ final class SmallSettings {
                 node.memory(),
                 DEDUP,
                 WATCHES,
-                EXPIRING,
+                node.run().has(Feature.CHANGE_FEED)
+                        ? new ExpirySettings(
+                                EXPIRING.delay(), EXPIRING.keys(), DeadlineClient.PER_STEP)
+                        : EXPIRING,
                 node.release(),
                 node.run().has(Feature.EVICTION) ? CacheClient.eviction(salt) : new Eviction());
     }

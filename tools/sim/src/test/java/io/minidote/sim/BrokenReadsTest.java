@@ -266,7 +266,7 @@ class BrokenReadsTest {
     private static Intent.Outcome expectingNothing(Intent.Outcome outcome) {
         return outcome
                         instanceof
-                        Intent.Outcome.Expects(_, var atMost, var otherwise, var again, _, _)
+                        Intent.Outcome.Expects(_, var atMost, var otherwise, var again, _, _, _)
                 ? new Intent.Outcome.Expects(List.of(), atMost, otherwise, again)
                 : outcome;
     }

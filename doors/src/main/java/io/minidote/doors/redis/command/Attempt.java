@@ -83,7 +83,8 @@ public class Attempt implements Writing, ReadContext {
                         Answer.NO_ARRAY,
                         later -> run(later, (then, _) -> again.apply(then), request),
                         meanwhile,
-                        retry)
+                        retry,
+                        null)
                 : outcome(answer);
     }
 

@@ -100,7 +100,8 @@ final class CommandCall extends WriterCall {
                         expects.otherwise(),
                         expects.again(),
                         List.of(),
-                        WHILE_HELD));
+                        WHILE_HELD,
+                        this::isHeld));
     }
 
     private Outcome retry(Writing writing, Intent again) {

@@ -23,11 +23,15 @@ final class WatchCall extends WriterCall {
     private final Bytes bucket;
     private final List<Bytes> keys;
 
+    /// The [View#returns] when the client sent it.
+    private final long returns;
+
     /// Null until it has run.
     private volatile @Nullable List<ReadMark> marks;
 
-    WatchCall(CommandRunner.Each runners, Bytes bucket, List<Bytes> keys) {
+    WatchCall(CommandRunner.Each runners, Bytes bucket, List<Bytes> keys, long returns) {
         super(runners);
+        this.returns = returns;
         this.bucket = bucket;
         this.keys = keys;
     }
@@ -64,7 +68,8 @@ final class WatchCall extends WriterCall {
     private Answer mark(VectorClock clock, BiFunction<Bytes, Bytes, List<?>> types) {
         var made = new ArrayList<ReadMark>(keys.size());
         for (var key : keys) {
-            made.add(new ReadMark(bucket, key, clock, !types.apply(bucket, key).isEmpty()));
+            made.add(
+                    new ReadMark(bucket, key, clock, !types.apply(bucket, key).isEmpty(), returns));
         }
         marks = made;
         return Answer.OK;

@@ -1,5 +1,6 @@
 package io.minidote.doors.redis.connection;
 
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.base.Bytes;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Limits;
@@ -46,7 +47,8 @@ final class WatchedKeys {
                 keys.add(key);
             }
         }
-        calls.add(new WatchCall(runners, request.bucket(), keys));
+        var returns = DoorContext.of(request).replica().view().returns();
+        calls.add(new WatchCall(runners, request.bucket(), keys, returns));
         return Optional.of(calls.getLast());
     }
 

@@ -28,7 +28,8 @@ import java.util.function.Consumer;
 /// The keys that have changed since the view that a follower has, in bounded memory.
 final class Backlog implements AutoCloseable {
 
-    /// A view, and all keys in which it may differ from the view of the previous cut.
+    /// A view, and all keys in which it may differ from the view of the previous cut, if both are
+    /// taken [as reported][View#asReported].
     record Cut(View view, Map<Location, Changes> keys) {}
 
     /// The pause before the replica is asked again, if its queue was full.
@@ -61,7 +62,8 @@ final class Backlog implements AutoCloseable {
             return;
         }
         if (!(change instanceof KeyChange.OfKey ofKey)) {
-            lose("this node has copied all data from another one");
+            lose(
+                    "this node has copied all data from another one, or many expired keys have returned");
             return;
         }
         if (keys.isEmpty()) {

@@ -105,7 +105,7 @@ final class Difference {
     }
 
     private void key(Location at, View before, View after, Changes changes) {
-        var old = find(before, at, Omissions.IGNORED);
+        var old = find(before.asReported(at), at, Omissions.IGNORED);
         var now = find(after, at, omissions);
         commands.next(at, after, now.due());
         if (now.value() != null) {

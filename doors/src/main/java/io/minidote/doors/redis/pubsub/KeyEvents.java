@@ -132,6 +132,7 @@ public final class KeyEvents {
                     tell(expired, new Event('g', "del"));
                 }
             }
+            case KeyChange.Returned returned -> tell(returned, new Event('g', "restore"));
             case KeyChange.AnyKey _ -> {} // the event names no key
             case KeyChange.Changed changed when changed.isEvicted() ->
                     tell(changed, new Event('e', "evicted"));

@@ -110,7 +110,8 @@ public final class StrongWait {
                     expects.otherwise(),
                     later -> probe(expects.again(), later, left, false),
                     List.of(),
-                    expects.retry());
+                    expects.retry(),
+                    expects.isHeld());
         }
         return Intent.Outcome.DROPPED;
     }

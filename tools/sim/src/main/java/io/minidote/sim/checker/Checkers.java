@@ -39,6 +39,7 @@ public final class Checkers {
                 new NoFalseAlarm(),
                 new FaultIsNoticed(),
                 new NothingUntold(),
+                new CopyEndsEqual(),
                 new NothingGoneTooEarly(),
                 new LivesEndWithTheirValues(),
                 new NoLifeIsLost(),

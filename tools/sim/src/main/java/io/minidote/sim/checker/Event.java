@@ -1,5 +1,7 @@
 package io.minidote.sim.checker;
 
+import io.minidote.state.Location;
+import java.util.Map;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
@@ -204,6 +206,12 @@ public sealed interface Event {
     /// @param after the clock of the events it had before
     /// @param published what reads see then
     record Told(ReplicaId at, VectorClock after, WatchEvent event, View published)
+            implements Event {}
+
+    /// A follower has applied all changes that a replica has reported up to a view.
+    ///
+    /// @param copy see [CopyEndsEqual#content]
+    record Copied(ReplicaId at, Map<Location, Map<Object, Object>> copy, View view)
             implements Event {}
 
     /// A reader of the [Journal] got an answer.
