@@ -72,7 +72,9 @@ public enum Capability {
     /// Earlier releases follow all of that, so it does not wait for the cluster's level.
     VISITS(7),
     /// A member tells a peer which floor it has counted for it.
-    RETURNED_FLOORS(7);
+    RETURNED_FLOORS(7),
+    /// A forgotten replica asks for the progress of its removal, and waits for its end.
+    REMOVAL_WAITS(7);
 
     private final int level;
 

@@ -291,6 +291,16 @@ public sealed interface PeerMessage {
         }
     }
 
+    /// The answer to the [Accepts] of a forgotten replica, which then decides whether to start over
+    /// now. Format level 7.
+    ///
+    /// @param of the forgotten replica
+    /// @param isOpen whether its removal is not complete, and can end while it waits
+    /// @param requiredLevel the format level that its successor needs to join
+    /// @param has the sender's events of the replicas with that name
+    record Removal(ReplicaId of, boolean isOpen, int requiredLevel, VectorClock has)
+            implements PeerMessage {}
+
     /// Requests rights of a bounded counter. The receiver answers by a transaction that hands some
     /// over, or not at all.
     ///
@@ -301,7 +311,7 @@ public sealed interface PeerMessage {
 
     /// The sender accepts the formats of all releases up to `level`. Sent just before an
     /// [AskToJoin] by a replica that is no member: members announce the same as replicated data.
-    /// The earlier release ignores it.
+    /// The earlier release ignores it. A forgotten replica requests a [Removal] with it.
     ///
     /// @param level from 1
     /// @param largest maximum bytes of a transaction that the sender accepts

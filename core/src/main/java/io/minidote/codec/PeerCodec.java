@@ -78,6 +78,8 @@ public final class PeerCodec {
     /// Belongs to format level 6, like the kinds of [RouteCodec].
     private static final int FORWARDED = 90;
 
+    private static final int REMOVAL = 110;
+
     /// Belongs to format level 7.
     private static final int TAKEN = 113;
 
@@ -219,6 +221,13 @@ public final class PeerCodec {
                 out.writeByte(YOU_ARE_FORGOTTEN);
                 out.writeReplica(told);
                 out.writeReplicas(remaining);
+            }
+            case PeerMessage.Removal(var of, var isOpen, var requiredLevel, var has) -> {
+                out.writeByte(REMOVAL);
+                out.writeReplica(of);
+                out.writeBoolean(isOpen);
+                out.writeVarint(requiredLevel);
+                out.writeClock(has);
             }
             case PeerMessage.AskForRights(var bucket, var key, var n, var known) -> {
                 out.writeByte(ASK_FOR_RIGHTS);
@@ -371,6 +380,12 @@ public final class PeerCodec {
                     case STATE -> readState(in);
                     case YOU_ARE_FORGOTTEN ->
                             new PeerMessage.YouAreForgotten(in.readReplica(), in.readReplicas());
+                    case REMOVAL ->
+                            new PeerMessage.Removal(
+                                    in.readReplica(),
+                                    in.readBoolean(),
+                                    (int) in.readVarint(Integer.MAX_VALUE, "a release's level"),
+                                    in.readClock());
                     case BRIEF -> readBrief(in);
                     case ASK_FOR_RIGHTS -> readAskForRights(in);
                     case ACCEPTS ->

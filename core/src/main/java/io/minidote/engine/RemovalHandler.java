@@ -40,6 +40,7 @@ final class RemovalHandler {
     private final RemovalDecision removalDecision;
     private final Writer writer;
     private final LeaveHandler leaveHandler;
+    final RemovalWait removalWait;
 
     /// The forgotten replicas from which this replica accepts nothing more.
     private final Set<ReplicaId> removed = new HashSet<>(); // never iterated
@@ -66,6 +67,7 @@ final class RemovalHandler {
         this.writer = writer;
         this.leaveHandler = leaveHandler;
         removalDecision = context.removalDecision;
+        removalWait = new RemovalWait(context);
     }
 
     void forget(Input.Forget request) {
@@ -227,7 +229,9 @@ final class RemovalHandler {
                 || isOutnumberedBy(remaining.size())
                 || RemovalDecision.givesWay(mine, remaining)) {
             if (accusations.isUpheld(envelope.from(), FORGOTTEN)) {
-                context.lifecycle.startOver(
+                removalWait.startOverWhenDue(
+                        envelope.from(),
+                        remaining,
                         "%s says that the cluster goes on without it".formatted(envelope.from()));
             }
         } else if (RemovalDecision.givesWay(remaining, mine)) {

@@ -69,6 +69,7 @@ public final class Replica {
     private final RemovalHandler removalHandler;
     private final FoldHandler foldHandler;
     private final ReissueHandler reissueHandler;
+    private final ReturnHandler returnHandler;
     private final FaultHandler faultHandler;
     private final PeerReports peerReports;
     private final PromptReports promptReports;
@@ -109,6 +110,7 @@ public final class Replica {
         leaveHandler = new LeaveHandler(context, writer, rightsHandler, strongHandler);
         removalHandler =
                 new RemovalHandler(context, writer, leaveHandler, faultHandler.accusations);
+        returnHandler = new ReturnHandler(context, removalHandler.removalWait);
         reissueHandler = new ReissueHandler(context, writer, writer.evictor);
         peerReports =
                 new PeerReports(
@@ -185,6 +187,7 @@ public final class Replica {
         context.time.replayed(tagged.time(), isOwn);
         if (isOwn) {
             context.directDependencies.issued();
+            context.ownWrites.issued(tagged);
         } else {
             context.directDependencies.delivered(tagged);
         }
@@ -456,6 +459,7 @@ public final class Replica {
             case Input.Settle(var id) -> accepted.settle(id);
             case Input.ClientsHeld(var deadline) -> mergeHandler.clientsHeld(deadline);
             case Input.OfFailover other -> failover.handle(other);
+            case Input.OfReturn other -> returnHandler.handle(other);
             case Input.OfFaults other -> faultHandler.handle(other);
             case Input.CheckIdentity(var atMost) -> identityHandler.begin(atMost);
             case Input.NameInUse(var isInUse) -> context.identityCheck.nameInUse(isInUse);
@@ -516,6 +520,7 @@ public final class Replica {
                 && writer.evictor.isIdle()
                 && strongHandler.isIdle()
                 && failover.isIdle()
+                && returnHandler.isIdle()
                 && !peerReports.hasNews();
     }
 
@@ -548,6 +553,7 @@ public final class Replica {
         context.antiEntropy().tick(context.time.steady(), context.broadcast.taken(), pulls);
         peerReports.tick();
         faultHandler.tick();
+        removalHandler.removalWait.tick();
         mergeHandler.tick();
         expiryCollector.tick();
         writer.evictor.tick();
@@ -580,9 +586,14 @@ public final class Replica {
             if (told.equals(context.self)) {
                 removalHandler.forgottenBy(envelope, remaining);
             }
+        } else if (envelope.message() instanceof PeerMessage.Removal removal) {
+            removalHandler.removalWait.answered(from, removal);
         } else if (context.membership().isForgotten(from)) {
             if (context.published().membership().isForgotten(from)) {
                 envelope.message().greetsAs().ifPresent(phase -> removalHandler.hello(from, phase));
+                if (envelope.message() instanceof PeerMessage.Accepts accepts) {
+                    removalHandler.removalWait.asked(from, accepts);
+                }
             }
         } else if (envelope.message() instanceof PeerMessage.Sites(var sites)) {
             context.joinDecision.nearDonors.told(
@@ -647,7 +658,7 @@ public final class Replica {
             case PeerMessage.Chains report -> faultHandler.chains.received(from, report);
             case PeerMessage.Accused() -> faultHandler.accusations.accused(from);
             case PeerMessage.TimeOfDay theirs -> timeHandler.received(from, theirs);
-            case PeerMessage.YouAreForgotten _ -> {}
+            case PeerMessage.YouAreForgotten _, PeerMessage.Removal _ -> {}
             // The node handles these: no data depends on them.
             case PeerMessage.Subscribers _,
                     PeerMessage.Consensus _,
@@ -718,6 +729,7 @@ public final class Replica {
             context.keyChangeFeed.published(context.published(), context.outbox::emit);
         }
         context.outbox.flush();
+        returnHandler.step();
         context.copies.release();
         clientRequests.afterPublish();
         push();

@@ -8,6 +8,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.comparison.HashJob;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.Objects;
@@ -144,7 +145,10 @@ public sealed interface Action {
     ///
     /// @param common in the second case the number of this replica's events that the cluster has,
     ///   too
-    record StartOver(String why, OptionalLong common) implements Action {}
+    /// @param writes the events with the writes of this node's clients; empty if no clock can name
+    ///   them, as after a fork
+    record StartOver(String why, OptionalLong common, Optional<VectorClock> writes)
+            implements Action {}
 
     /// An action about clients that change nodes.
     sealed interface OfFailover extends Action {}
@@ -159,6 +163,10 @@ public sealed interface Action {
             this(hasBarrier, isCatchingUp, false);
         }
     }
+
+    /// The node is not ready, because it was forgotten or lacks its archived writes; or it is ready
+    /// again. Comes after each change.
+    record Returning(Optional<String> obstacle) implements OfFailover {}
 
     /// Closes the connections up to this age: a member has returned, and they may belong there.
     record HandBack(String member, Duration age) implements OfFailover {}

@@ -22,6 +22,7 @@ import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// An event that a replica has to handle: a request, a message, a result of an [Action], the time.
@@ -168,6 +169,17 @@ public sealed interface Input {
 
     /// Holds the format level, or releases it. Answered with [Response.Inspected].
     record ChangeLevelHold(CallId id, boolean holds) implements Request {}
+
+    /// An input about the archived data of earlier replicas of this node.
+    sealed interface OfReturn extends Input {}
+
+    /// Archived updates have yet to be reissued. Comes with the first step.
+    ///
+    /// @param writes as in the latest [Action.StartOver]; empty if that is unknown
+    record Reissuing(Optional<VectorClock> writes) implements OfReturn {}
+
+    /// Each archived update is in the published view, or listed.
+    record AllReissued() implements OfReturn {}
 
     /// An input about faulty members.
     sealed interface OfFaults extends Input {}

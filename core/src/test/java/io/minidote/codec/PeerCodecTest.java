@@ -420,6 +420,8 @@ class PeerCodecTest {
                         "3c010107",
                         new PeerMessage.Health(true, "b:1"),
                         "3d0103623a31",
+                        new PeerMessage.Removal(A, true, 6, VectorClock.EMPTY.with(A, 7)),
+                        "6e010106010107",
                         new PeerMessage.Accused(),
                         "2a")
                 .forEach((message, hex) -> {

@@ -289,7 +289,7 @@ final class Cluster {
                     }
                     case Action.Note(var text) -> notes.add(text);
                     case Action.Renew(var why) -> renew = true;
-                    case Action.StartOver(var why, _) -> startOver = true;
+                    case Action.StartOver _ -> startOver = true;
                 }
             }
         }

@@ -125,6 +125,7 @@ class ReplicaLimitsTest extends ReplicaScenario {
         var b = cluster.machine("b");
         var intent = Change.all(List.of(increment(1)));
         var forgotten = new PeerMessage.YouAreForgotten(a.id, new TreeSet<>(List.of(b.id)));
+        var removal = new PeerMessage.Removal(a.id, false, 0, VectorClock.EMPTY);
 
         a.step(
                 new Input.Room(300),
@@ -133,7 +134,8 @@ class ReplicaLimitsTest extends ReplicaScenario {
                         VectorClock.EMPTY,
                         Instant.MAX,
                         Batch.of(List.of(intent, intent))),
-                new Input.Received(new Envelope(b.id, b.view.membership().cluster(), forgotten)));
+                new Input.Received(new Envelope(b.id, b.view.membership().cluster(), forgotten)),
+                new Input.Received(new Envelope(b.id, b.view.membership().cluster(), removal)));
 
         var results = ((Response.UpdatedEach) a.answer("batch")).results();
         assertThat(results.getFirst()).isEqualTo(1);

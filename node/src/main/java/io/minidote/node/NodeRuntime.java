@@ -112,7 +112,7 @@ final class NodeRuntime implements AutoCloseable {
             throw new UnusableDirectory(configuration.get(Setting.DATA_DIR), refusal.get());
         }
         reissuer = new UpdateReissuer(storage, this, memory);
-        loop = new Loop(options, storage, link, clock, mailbox, failover, first, reissuer::begin);
+        loop = new Loop(options, storage, link, clock, mailbox, failover, first, reissuer);
         earlierViews = new EarlierViews(options, loop);
         readiness = new Readiness(this, options.diskWatch(), failover, indexes);
         receiver = new PeerReceiver(this, knownPeers);

@@ -106,6 +106,9 @@ public final class Readiness {
         } else if (failover.isCatchingUp()) {
             found.put(Kind.FROZEN, "catching up after a freeze");
         }
+        if (!found.containsKey(Kind.LOADING)) {
+            failover.returning().ifPresent(why -> found.put(Kind.RETURNING, why));
+        }
         if (diskHangs()) {
             found.put(
                     Kind.DISK_HANGS,

@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.runtime.ArchivedWrites;
 import java.util.stream.IntStream;
 import java.util.TreeMap;
 import io.minidote.membership.RunHistory;
@@ -48,7 +49,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 /// updates that had reached its previous side in time may be missing on the side it has joined now.
 ///
 /// It runs on a thread of its own until that is interrupted.
-final class UpdateReissuer implements Runnable {
+final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(5);
@@ -83,12 +84,17 @@ final class UpdateReissuer implements Runnable {
         }
     }
 
-    /// Begins again with all archived data.
-    void begin() {
+    @Override
+    public void begin() {
         for (var each : storage.setAside()) {
             show(new ReissueProgress(each, 0, 0, 0, false));
             waiting.add(each);
         }
+    }
+
+    @Override
+    public boolean isFinished() {
+        return progress.stream().allMatch(ReissueProgress::finished);
     }
 
     /// The progress with each archived replica since the start.

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -57,6 +58,7 @@ public final class FailoverGate implements Failover {
     private volatile @Nullable Started started;
     private volatile boolean hasMembers;
     private volatile Action.Admit admit = new Action.Admit(false, false);
+    private volatile Optional<String> returning = Optional.empty();
     private volatile StallRecovery recovery = StallRecovery.over(System.nanoTime());
 
     /// A stall that the replica has not been told.
@@ -98,6 +100,11 @@ public final class FailoverGate implements Failover {
             stalls.check(System.nanoTime());
         }
         return admit.isCatchingUp();
+    }
+
+    /// Why the node is not ready after it was forgotten.
+    public Optional<String> returning() {
+        return returning;
     }
 
     /// Whether clients are served during a long catch-up that still advances.
@@ -402,6 +409,7 @@ public final class FailoverGate implements Failover {
                 expiredCatchUps.incrementAndGet();
                 LOG.warn("serving clients without having caught up: {}", why);
             }
+            case Action.Returning(var obstacle) -> returning = obstacle;
             case Action.DrainExpired(var why) -> drainExpired(why);
             case Action.HoldClients(var isWanted) when isWanted -> holdForMerge(replica);
             case Action.HoldClients _ -> releaseMergeHold();

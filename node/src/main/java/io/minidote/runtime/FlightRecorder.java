@@ -98,6 +98,7 @@ final class FlightRecorder {
             case Input.Room(var bytes, var reserve, _) ->
                     Entry.of("room", bytes, "of it for removals", reserve);
             case Input.OfFailover other -> Entry.of("failover", withoutCaller(other));
+            case Input.OfReturn other -> Entry.of("return", other);
             case Input.OfFaults other -> Entry.of("faults", withoutCaller(other));
             case Input.CheckIdentity(var atMost) -> Entry.of("check identity", atMost);
             case Input.NameInUse(var isInUse) -> Entry.of("name in use", isInUse);

@@ -55,9 +55,9 @@ public final class Loop implements Runnable {
             Mailbox mailbox,
             FailoverGate failover,
             Incarnation first,
-            Runnable onSetAside) {
+            ArchivedWrites.Reissuer reissuer) {
         node = new Lifecycle(options, storage, link, clock, mailbox, failover, first);
-        turns = new Turns(node, pacing, onSetAside);
+        turns = new Turns(node, pacing, reissuer);
     }
 
     // --- asked by any thread

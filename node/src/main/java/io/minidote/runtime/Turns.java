@@ -63,8 +63,7 @@ final class Turns {
     private final Lifecycle node;
     private final Pacing pacing;
 
-    /// Is told that data has been set aside.
-    private final Runnable onSetAside;
+    private final ArchivedWrites archived;
 
     final StatusReader statusReader;
     final PeerCapacities capacities;
@@ -108,10 +107,10 @@ final class Turns {
     /// Whether the latest turn has left work inside the replica.
     private boolean wasInterrupted;
 
-    Turns(Lifecycle node, Pacing pacing, Runnable onSetAside) {
+    Turns(Lifecycle node, Pacing pacing, ArchivedWrites.Reissuer reissuer) {
         this.node = node;
         this.pacing = pacing;
-        this.onSetAside = onSetAside;
+        archived = new ArchivedWrites(node.storage, reissuer);
         statusReader = new StatusReader(node.clock, node.gateway, this::inspected);
         memory = new MemoryReporter(node);
         capacities = new PeerCapacities(node.link);
@@ -149,6 +148,8 @@ final class Turns {
         inputs.add(new Input.Ban(node.options.bans()));
         inputs.add(new Input.Expelled(toldExpelled));
         ReportsWriter.find(node.storage.log()).ifPresent(inputs::add);
+        node.failover.perform(new Action.Returning(Optional.empty()), node::tell);
+        archived.addFirst(inputs);
         holdFile.find(node.storage).ifPresent(inputs::add);
         node.transfers.find().ifPresent(inputs::add);
         inputs.addAll(holds.values());
@@ -238,6 +239,7 @@ final class Turns {
             inputs.add(new Input.Expelled(toldExpelled));
         }
         addConnecting(inputs);
+        archived.addIfEnded(now, inputs);
         for (var peer : backlogged) {
             inputs.add(new Input.Arriving(peer)); // or its updates would be pulled from others
         }
@@ -563,7 +565,7 @@ final class Turns {
         if (ending.common().isPresent()) {
             Divergence.write(node.storage.notesOn(ended), ending.common().getAsLong());
         }
-        onSetAside.run();
+        archived.add(node.storage.notesOn(ended), ending.writes());
         reloading = Optional.of(List.of());
     }
 

@@ -20,8 +20,8 @@ import java.util.OptionalLong;
 /// [starts over][#startOver], or it [pauses][#pause] for a merge in place. The end is final. An
 /// ended replica issues no more events, and its node continues with another `Replica`.
 ///
-/// Three conditions restrict a complete replica, and can pass: the [IdentityCheck] after a start, a
-/// [catch-up][#beginCatchUp], and an [expulsion][#expelled].
+/// Four conditions restrict a complete replica, and can pass: the [IdentityCheck] after a start, a
+/// [catch-up][#beginCatchUp], a [repetition][#reissuing], and an [expulsion][#expelled].
 public final class Lifecycle {
 
     private final ReplicaContext context;
@@ -32,6 +32,7 @@ public final class Lifecycle {
     private boolean isPaused;
     private boolean isExpelled;
     private boolean isCatchingUp;
+    private boolean isReissuing;
 
     /// The latest step of the life, in words for the operator.
     private String progress = "starting";
@@ -76,6 +77,11 @@ public final class Lifecycle {
         isExpelled = isRefused;
     }
 
+    /// Clients are refused while the archived writes of the node are reissued.
+    public void reissuing(boolean isRunning) {
+        isReissuing = isRunning;
+    }
+
     public void beginLeave(Leave request) {
         leave = Optional.of(request);
     }
@@ -111,7 +117,8 @@ public final class Lifecycle {
     ///
     /// @param common the number of own events that this replica shares with the members
     public void startOver(String why, OptionalLong common) {
-        end("starting over as a new replica: " + why, new Action.StartOver(why, common));
+        var writes = context.ownWrites.all(context.delivered()).filter(_ -> common.isEmpty());
+        end("starting over as a new replica: " + why, new Action.StartOver(why, common, writes));
     }
 
     /// Ends this replica for a merge in place. It then accepts no frames either.
@@ -189,6 +196,7 @@ public final class Lifecycle {
         return isComplete()
                 && !hasEnded
                 && !isExpelled
+                && !isReissuing
                 && !hasAnnouncedLeave()
                 && (context.identityCheck.isPassed() || !context.identityCheck.isNameInUse());
     }
@@ -231,6 +239,9 @@ public final class Lifecycle {
         var fetched = context.stateFetcher.progress();
         if (fetched.isPresent()) {
             return "%s: %s".formatted(isComplete() ? "catching up" : progress, fetched.get());
+        }
+        if (isReissuing && serves()) {
+            return "repeating the writes of an earlier replica";
         }
         var delivered = context.delivered();
         var known = delivered;

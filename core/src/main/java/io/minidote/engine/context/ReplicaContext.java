@@ -64,6 +64,7 @@ public final class ReplicaContext {
     public final Settings settings;
     public final WorkingState state;
     public final LostWrites lostWrites;
+    public final OwnWrites ownWrites;
     public final CausalBroadcast<Transaction> broadcast;
     public final Stability stability;
     public final DirectDependencies directDependencies;
@@ -129,6 +130,7 @@ public final class ReplicaContext {
                 "the saved view has %s, its heads %s",
                 saved.view().clock(),
                 broadcast.delivered());
+        ownWrites = new OwnWrites(self, saved.view().clock());
         lostWrites = new LostWrites(self, broadcast::delivered);
         state =
                 new WorkingState(
@@ -384,6 +386,7 @@ public final class ReplicaContext {
     public void applied(Tagged<Transaction> tagged, OwnFrame own) {
         watches.delivered(tagged, changedObjects.build());
         directDependencies.issued();
+        ownWrites.issued(tagged);
         outbox.append(own);
         outbox.timeMarker.appended(tagged.time());
         count(tagged.payload());

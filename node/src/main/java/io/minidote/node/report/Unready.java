@@ -15,6 +15,7 @@ public record Unready(Kind kind, String text) {
         DISK_HANGS,
         CONTRADICTED,
         WRONG_CLOCK,
+        RETURNING,
         DISK_FULL,
         MEMORY_FULL,
         BEHIND,
@@ -23,7 +24,7 @@ public record Unready(Kind kind, String text) {
         /// Whether the node stays ready if its clients have no better one.
         public boolean needsHealthyMember() {
             return switch (this) {
-                case LOADING, FROZEN, DISK_HANGS, CONTRADICTED, WRONG_CLOCK -> false;
+                case LOADING, FROZEN, DISK_HANGS, CONTRADICTED, WRONG_CLOCK, RETURNING -> false;
                 case DISK_FULL, MEMORY_FULL, BEHIND, INDEXING -> true;
             };
         }

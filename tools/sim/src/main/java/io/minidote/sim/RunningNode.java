@@ -571,6 +571,10 @@ final class RunningNode {
                 later(chance.between(50, 10_000), () -> take(new Input.Drafted(slice)));
             }
             case Action.ToGroup order -> group.orElseThrow().perform(order);
+            case Action.Returning(var obstacle) -> {
+                trace("returns", obstacle, 0);
+                run.tell(new Event.ReadinessChanged(self, obstacle.isEmpty()));
+            }
             case Action.OfFailover order -> {
                 trace("decides", order, 0);
                 door.ifPresent(open -> open.perform(order));
@@ -588,9 +592,9 @@ final class RunningNode {
                 trace("renews", why, 0);
                 node.renew();
             }
-            case Action.StartOver(var why, _) -> {
+            case Action.StartOver(var why, _, var writes) -> {
                 trace("starts over", why, 0);
-                node.startOver();
+                node.startOver(writes);
             }
         }
     }

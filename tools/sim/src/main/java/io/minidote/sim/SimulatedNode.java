@@ -80,6 +80,11 @@ final class SimulatedNode {
     /// disk after the other.
     private final List<ArchivedDisk> asides = new ArrayList<>();
 
+    private Optional<VectorClock> archivedWrites = Optional.empty();
+
+    /// Whether the replica waits for [Input.AllReissued].
+    private boolean isReissuing;
+
     /// The replicas of this node since the disk was fresh, the latest last.
     private final List<ReplicaId> earlier = new ArrayList<>();
 
@@ -278,6 +283,10 @@ final class SimulatedNode {
         running.ifPresent(RunningNode::tick);
         running.flatMap(life -> life.group).ifPresent(NodeGroup::tick);
         asides.stream().filter(aside -> !aside.isDone()).findFirst().ifPresent(ArchivedDisk::goOn);
+        if (isReissuing && hasNothingAside()) {
+            isReissuing = false;
+            hint(new Input.AllReissued());
+        }
         later(TICK_MICROS + chance.below(2_000), this::tick);
     }
 
@@ -361,6 +370,10 @@ final class SimulatedNode {
             var limit = isRolledBack() ? RolledBackVolumes.LONG_CHECK : RolledBackVolumes.CHECK;
             run.tell(new Event.BeganIdentityCheck(self, limit));
             process.addUrgent(new Input.CheckIdentity(limit));
+        }
+        isReissuing = !hasNothingAside();
+        if (isReissuing) {
+            process.addUrgent(new Input.Reissuing(archivedWrites));
         }
         // These hints may be wrong.
         for (var peer : run.is(Setup.Kind.ONLY_RESTARTS) ? List.<String>of() : peers) {
@@ -481,7 +494,8 @@ final class SimulatedNode {
     }
 
     /// Archives the disk, and continues as a new replica on an empty one.
-    void startOver() {
+    void startOver(Optional<VectorClock> writes) {
+        archivedWrites = writes;
         run.tally.add(Count.STARTED_OVER);
         stop();
         run.tell(new Event.SetAside(self, nodes.elsewhere(this)));

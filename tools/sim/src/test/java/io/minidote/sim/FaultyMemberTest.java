@@ -164,7 +164,9 @@ class FaultyMemberTest {
                                 return isTold
                                         ? List.of(
                                                 new Action.StartOver(
-                                                        "told so", OptionalLong.empty()))
+                                                        "told so",
+                                                        OptionalLong.empty(),
+                                                        Optional.empty()))
                                         : actions;
                             }
                         };

@@ -55,6 +55,7 @@ public final class Checkers {
                 new DeletionsWin(),
                 new NoItemIsLost(),
                 new NoUpdateVanishes(),
+                new ReadyNodesShowTheirWrites(),
                 new EachLossListedOnce());
     }
 }

@@ -73,6 +73,9 @@ public sealed interface Event {
     /// @param of the forgotten replica, whose events from `from` to `to` it is
     record PutAside(ReplicaId at, ReplicaId of, long from, long to) implements Event {}
 
+    /// A replica has become unready because its node returns, or ready again.
+    record ReadinessChanged(ReplicaId at, boolean isReady) implements Event {}
+
     /// An operator asks a replica to leave, or to be rebuilt.
     ///
     /// @param isQuiet whether the faults have stopped, and all members have the same data

@@ -53,6 +53,10 @@ public final class P8Available extends Checker {
     /// Since when each that has served has done so.
     private final Map<ReplicaId, Long> complete = new HashMap<>();
 
+    /// The replicas that have served since their latest start. The others may first repeat archived
+    /// writes.
+    private final Set<ReplicaId> serving = new HashSet<>();
+
     /// Those that the cluster goes on without.
     private final Set<ReplicaId> forgotten = new HashSet<>();
 
@@ -107,6 +111,8 @@ public final class P8Available extends Checker {
                     require(
                             !(response instanceof Response.Loading(var why))
                                     || pausesBriefly(at, why)
+                                    || why.startsWith("repeating the writes")
+                                            && !serving.contains(at)
                                     || (why.startsWith("catching up")
                                                     || why.endsWith("the latest of this replica"))
                                             && isEarly(at, request)
@@ -126,6 +132,9 @@ public final class P8Available extends Checker {
                         check(true, "%s answered", at);
                     }
                 }
+                if (serves(response)) {
+                    serving.add(at);
+                }
                 if (serves(response) && !forgotten.contains(at)) {
                     complete.putIfAbsent(at, now);
                 }
@@ -142,6 +151,7 @@ public final class P8Available extends Checker {
             case Event.RolledBack(var at) -> gone(at);
             case Event.Stopped(var at) -> {
                 drains.remove(at);
+                serving.remove(at);
                 waiting.remove(at);
                 started.remove(at);
                 pausing.remove(at);

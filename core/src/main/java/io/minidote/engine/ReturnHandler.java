@@ -1,0 +1,90 @@
+package io.minidote.engine;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.engine.context.ReplicaContext;
+import io.minidote.replica.Action;
+import io.minidote.replica.Input;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Optional;
+
+/// Keeps a node that returns from being ready while it lacks its own acknowledged writes.
+///
+/// The forgotten replica waits in [RemovalWait]. Its successor answers `LOADING` until the archived
+/// writes are in its view or listed. If their repetition stalls, because it waits for a removal or
+/// for memory, the successor serves without being ready.
+final class ReturnHandler {
+
+    /// The time without progress after which clients are served, in greetings.
+    private static final int PATIENCE = 5;
+
+    private final ReplicaContext context;
+    private final RemovalWait removalWait;
+
+    /// Whether the view lacks archived writes.
+    private boolean lacksWrites;
+
+    private Map<ReplicaId, Long> reissued = Collections.emptyMap();
+    private Optional<Instant> progressAt = Optional.empty();
+    private Optional<String> told = Optional.empty();
+
+    ReturnHandler(ReplicaContext context, RemovalWait removalWait) {
+        this.context = context;
+        this.removalWait = removalWait;
+    }
+
+    void handle(Input.OfReturn input) {
+        switch (input) {
+            case Input.Reissuing(var writes) -> {
+                context.ownWrites.archived(writes);
+                lacksWrites = true;
+                context.lifecycle.reissuing(true);
+            }
+            case Input.AllReissued() -> context.ownWrites.archived(Optional.of(VectorClock.EMPTY));
+        }
+        step();
+    }
+
+    boolean isIdle() {
+        return told.isEmpty();
+    }
+
+    /// Follows the published view, and tells the node each change of its readiness.
+    void step() {
+        if (lacksWrites) {
+            var shown = context.published().clock();
+            lacksWrites = context.ownWrites.archived().filter(shown::covers).isEmpty();
+            if (!lacksWrites || hasStalled()) {
+                context.lifecycle.reissuing(false);
+            }
+        }
+        var obstacle = lacksWrites ? Optional.of(lackOfWrites()) : removalWait.obstacle();
+        if (!obstacle.equals(told)) {
+            told = obstacle;
+            context.outbox.emit(new Action.Returning(obstacle));
+        }
+    }
+
+    private boolean hasStalled() {
+        var now = context.time.steady();
+        var latest = context.membership().reissued();
+        if (progressAt.isEmpty() || !context.lifecycle.serves() || !latest.equals(reissued)) {
+            reissued = latest;
+            progressAt = Optional.of(now);
+        }
+        return !now.isBefore(progressAt.get().plus(context.time.greetings(PATIENCE)));
+    }
+
+    private String lackOfWrites() {
+        var awaitsRemoval =
+                context.membership().members().stream()
+                        .anyMatch(it ->
+                                it.name().equals(context.self.name()) && !it.equals(context.self));
+        return awaitsRemoval
+                ? "this node repeats its archived writes when all members have taken part in the"
+                        + " removal of its earlier replica"
+                : "this node has yet to repeat its archived writes; its log names any obstacle";
+    }
+}

@@ -1,0 +1,102 @@
+package io.minidote.runtime;
+
+import io.minidote.base.Bytes;
+import io.minidote.base.Decoded;
+import io.minidote.clock.CausalReader;
+import io.minidote.clock.CausalWriter;
+import io.minidote.clock.VectorClock;
+import io.minidote.replica.Input;
+import io.minidote.storage.Disk;
+import io.minidote.storage.DiskFull;
+import io.minidote.storage.NodeStorage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Tells the replica whether archived writes have yet to be reissued. For the thread that takes a
+/// turn.
+public final class ArchivedWrites {
+
+    /// The thread that reissues them.
+    public interface Reissuer {
+
+        /// Begins again, because more data has been archived.
+        void begin();
+
+        /// Whether all archived updates are reissued or listed.
+        boolean isFinished();
+    }
+
+    /// The file beside the archived data with the clock of its writes.
+    private static final String FILE = "writes";
+
+    /// The interval of the checks whether an operator has deleted the archive.
+    private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
+
+    private final NodeStorage storage;
+    private final Reissuer reissuer;
+
+    /// Whether the replica waits for [Input.AllReissued].
+    private boolean isAwaited;
+
+    private Instant nextLook = Instant.EPOCH;
+
+    ArchivedWrites(NodeStorage storage, Reissuer reissuer) {
+        this.storage = storage;
+        this.reissuer = reissuer;
+    }
+
+    /// Notes the writes of the data that has just been archived, and begins to reissue them.
+    /// Without the file, the successor is ready only after that work.
+    void add(Disk archive, Optional<VectorClock> writes) throws IOException {
+        if (writes.isPresent()) {
+            var out = new CausalWriter();
+            out.writeClock(writes.get());
+            try {
+                archive.replace(FILE, ByteBuffer.wrap(out.toBytes().toArray()));
+            } catch (DiskFull _) {
+                // The file only shortens a wait.
+            }
+        }
+        reissuer.begin();
+    }
+
+    /// Adds the input for the first step of an incarnation.
+    void addFirst(List<Input> inputs) throws IOException {
+        var archived = storage.setAside();
+        isAwaited = !archived.isEmpty() && !reissuer.isFinished();
+        if (isAwaited) {
+            inputs.add(new Input.Reissuing(read(storage.notesOn(archived.getLast()))));
+        }
+    }
+
+    private static Optional<VectorClock> read(Disk archive) throws IOException {
+        if (!archive.list().contains(FILE)) {
+            return Optional.empty();
+        }
+        var in = new CausalReader(Bytes.copyOf(archive.read(FILE).array()));
+        return Decoded.of(in, CausalReader::readClock)
+                        instanceof Decoded.Value<VectorClock>(var clock)
+                ? Optional.of(clock)
+                : Optional.empty();
+    }
+
+    /// Adds the input for a turn, when the work has ended.
+    void addIfEnded(Instant now, List<Input> inputs) {
+        if (isAwaited && (reissuer.isFinished() || isDeleted(now))) {
+            isAwaited = false;
+            inputs.add(new Input.AllReissued());
+        }
+    }
+
+    private boolean isDeleted(Instant now) {
+        if (now.isBefore(nextLook)) {
+            return false;
+        }
+        nextLook = now.plus(LOOK_EVERY);
+        return storage.setAside().isEmpty();
+    }
+}
