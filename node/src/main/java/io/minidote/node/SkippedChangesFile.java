@@ -3,7 +3,6 @@ package io.minidote.node;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
-import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFile;
@@ -160,14 +159,15 @@ final class SkippedChangesFile implements Closeable {
         return counter.total();
     }
 
-    /// The old log begins only after updates that no other replica had.
-    void pruned(ReplicaId of, long from, long to) throws IOException {
-        var words =
-                "%s:%d to %s:%d were pruned from its log, and nobody has them"
-                        .formatted(of, from, of, to);
-        if (!titles.contains(words)) {
-            write(words + END);
-        }
+    /// Whether an entry with only this line was there before.
+    boolean hasEntry(String title) {
+        return titles.contains(title);
+    }
+
+    void addEntry(String title, List<String> lines) throws IOException {
+        var words = new StringBuilder(title);
+        lines.forEach(line -> words.append('\n').append(INDENT).append(line.replace("\n", "\\n")));
+        write(words.append(END).toString());
     }
 
     /// The old log begins among the parts of a transaction.

@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.clock.Dot;
 import io.minidote.runtime.ArchivedWrites;
 import java.util.stream.IntStream;
 import java.util.TreeMap;
@@ -192,7 +193,8 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         if (from <= cut + 1) {
             return reading.last;
         }
-        notes.pruned(origin, cut + 1, from - 1);
+        new PrunedUpdates(notes, new Dot(origin, cut + 1))
+                .list(from - 1, storage.snapshotsAside(before.of()), replica.view());
         return reading.last.withPruned(from - 1 - cut);
     }
 

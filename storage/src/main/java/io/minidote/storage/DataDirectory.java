@@ -169,8 +169,17 @@ public final class DataDirectory implements NodeStorage {
 
     @Override
     public Optional<Disk> logAside(ReplicaId earlier) {
-        var log = folder.resolve(Succession.logAside(earlier));
-        return Files.isDirectory(log) ? Optional.of(FileDisk.readOnly(log)) : Optional.empty();
+        return archived(Succession.logAside(earlier));
+    }
+
+    @Override
+    public Optional<Disk> snapshotsAside(ReplicaId earlier) {
+        return archived(Succession.snapshotsAside(earlier));
+    }
+
+    private Optional<Disk> archived(String path) {
+        var part = folder.resolve(path);
+        return Files.isDirectory(part) ? Optional.of(FileDisk.readOnly(part)) : Optional.empty();
     }
 
     @Override

@@ -46,6 +46,11 @@ public interface NodeStorage extends Closeable {
     /// The archived log of an earlier replica, for reading only; empty if it has been deleted.
     Optional<Disk> logAside(ReplicaId earlier);
 
+    /// The archived snapshots of an earlier replica, for reading only; empty if there are none.
+    default Optional<Disk> snapshotsAside(ReplicaId earlier) {
+        return Optional.empty();
+    }
+
     /// Where it is noted what became of a replica that was [#setAside].
     Disk notesOn(ReplicaId earlier);
 

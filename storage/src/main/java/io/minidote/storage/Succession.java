@@ -114,6 +114,10 @@ public final class Succession {
         return place(replica) + "/" + LOG;
     }
 
+    static String snapshotsAside(ReplicaId replica) {
+        return place(replica) + "/" + SNAPSHOTS;
+    }
+
     /// The present identity.
     public Identity identity() {
         return identity;
