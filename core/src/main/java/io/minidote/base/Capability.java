@@ -71,7 +71,7 @@ public enum Capability {
     /// Groups of leaving replicas retire, and the reports of silent members are stored and fetched.
     /// Earlier releases follow all of that, so it does not wait for the cluster's level.
     VISITS(7),
-    /// A member tells a peer which floor it has counted for it.
+    /// A member tells a peer how many events that peer has reported.
     RETURNED_FLOORS(7),
     /// A forgotten replica asks for the progress of its removal, and waits for its end.
     REMOVAL_WAITS(7);

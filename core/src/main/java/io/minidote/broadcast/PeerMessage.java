@@ -344,7 +344,13 @@ public sealed interface PeerMessage {
     /// @param of the receiver, unless its name has passed to another replica
     /// @param count the number of its events that the sender has
     /// @param runs its latest runs, as it has announced them
-    record RunsKnown(ReplicaId of, long count, Bytes runs) implements PeerMessage {}
+    /// @param reported the number of all events that the receiver has reported before its next own
+    ///   event, or 0. Format level 7
+    record RunsKnown(ReplicaId of, long count, Bytes runs, long reported) implements PeerMessage {
+        public RunsKnown(ReplicaId of, long count, Bytes runs) {
+            this(of, count, runs, 0);
+        }
+    }
 
     /// The latest marks of the sender's [HashChains], by origin. Format level 2.
     record Chains(NavigableMap<ReplicaId, Chain> chains) implements PeerMessage {

@@ -83,6 +83,8 @@ public final class PeerCodec {
     /// Belongs to format level 7.
     private static final int TAKEN = 113;
 
+    private static final int RUNS_AND_FLOOR = 100;
+
     /// A probe is written as a pull of the events of an invented origin with this name, and its
     /// echo as the empty answer. So replicas of every release answer it.
     private static final String PROBE = "minidote.probe";
@@ -305,11 +307,14 @@ public final class PeerCodec {
                 out.writeByte(TIME_OF_DAY);
                 writeTimeOfDay(time, out);
             }
-            case PeerMessage.RunsKnown(var of, var count, var runs) -> {
-                out.writeByte(RUNS_KNOWN);
+            case PeerMessage.RunsKnown(var of, var count, var runs, var reported) -> {
+                out.writeByte(reported == 0 ? RUNS_KNOWN : RUNS_AND_FLOOR);
                 out.writeReplica(of);
                 out.writeVarint(count);
                 out.writeBytes(runs);
+                if (reported != 0) {
+                    out.writeVarint(reported);
+                }
             }
             case PeerMessage.Taken(var events) -> {
                 out.writeByte(TAKEN);
@@ -413,6 +418,12 @@ public final class PeerCodec {
                                     in.readVarint(Long.MAX_VALUE, "a counter"),
                                     in.readBytes());
                     case TAKEN -> new PeerMessage.Taken(in.readClock());
+                    case RUNS_AND_FLOOR ->
+                            new PeerMessage.RunsKnown(
+                                    in.readReplica(),
+                                    in.readVarint(Long.MAX_VALUE, "a counter"),
+                                    in.readBytes(),
+                                    in.readVarint(Long.MAX_VALUE, "a number of events"));
                     case CAPACITY ->
                             new PeerMessage.Capacity(
                                     in.readVarint(Long.MAX_VALUE, "a size"),

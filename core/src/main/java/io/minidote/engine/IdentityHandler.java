@@ -3,13 +3,16 @@ package io.minidote.engine;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.membership.RunHistory;
+import io.minidote.membership.RunRecords;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.TreeSet;
@@ -21,6 +24,15 @@ final class IdentityHandler {
     private final ReplicaContext context;
     private final Writer writer;
     private final Accusations accusations;
+
+    /// The own events that all members had before this start. Later reports prove nothing, because
+    /// they may count the events of a copy.
+    private long stableAtStart;
+
+    private Instant nextLook = Instant.EPOCH;
+
+    /// The stable own events at the latest search that found no record to remove.
+    private long keptAt = -1;
 
     IdentityHandler(ReplicaContext context, Writer writer, Accusations accusations) {
         this.context = context;
@@ -35,6 +47,7 @@ final class IdentityHandler {
         if (context.lifecycle.isComplete()) {
             var others = new TreeSet<>(context.membership().remaining());
             others.remove(context.self);
+            stableAtStart = context.stability.stable().get(context.self);
             context.identityCheck.begin(others, atMost, context.time.steady());
         }
     }
@@ -48,19 +61,58 @@ final class IdentityHandler {
             return;
         }
         writer.endShared();
-        var before = context.delivered().get(context.self);
-        var runs = context.runs().with(new RunHistory.Run(context.settings.freshCluster(), before));
-        var assign = new LastWriterWinsRegister.Operation.Assign(runs.text());
+        var run =
+                new RunHistory.Run(
+                        context.settings.freshCluster(), context.delivered().get(context.self));
+        var assign = new LastWriterWinsRegister.Operation.Assign(context.runs().with(run).text());
+        var add =
+                new AddWinsSet.Operation.Add(
+                        List.of(RunRecords.element(run, context.delivered().total())));
         var announcement =
                 new Transaction.Changes(
-                        List.of(new Effect<>(0, RunHistory.key(context.self), assign)));
-        if (writer.issue(announcement).isEmpty()) {
+                        List.of(
+                                new Effect<>(0, RunHistory.key(context.self), assign),
+                                new Effect<>(1, RunRecords.key(context.self), add)));
+        if (writer.issue(announcement, 2).isEmpty()) {
             context.identityCheck.runAnnounced();
         }
     }
 
-    /// Compares the runs of this replica with those that a member knows. If both have continued
-    /// differently after the same run, one of them is a copy, and this replica starts over.
+    /// Removes some records of runs that no member needs, if there are many.
+    void tick() {
+        if (context.time.steady().isBefore(nextLook)) {
+            return;
+        }
+        nextLook = context.time.steady().plus(context.time.greetings(1));
+        var key = RunRecords.key(context.self);
+        var stable = context.stability.stable().get(context.self);
+        if (stable == keptAt
+                || context.state.get(key).size() <= RunHistory.MOST
+                || !context.lifecycle.isActive()
+                || context.identityCheck.isRunUnannounced()) {
+            return;
+        }
+        var superseded = records().superseded(stable);
+        if (superseded.isEmpty()) {
+            keptAt = stable;
+        } else {
+            var remove = new AddWinsSet.Operation.Remove(superseded);
+            var _ = writer.issue(new Transaction.Changes(List.of(new Effect<>(0, key, remove))));
+        }
+    }
+
+    private RunRecords records() {
+        return new RunRecords(context.state.get(RunRecords.key(context.self)));
+    }
+
+    /// Compares this replica's data with the knowledge of a member. There are three differences:
+    ///
+    /// - Both have continued differently after the same run. One of them is a copy, and this
+    ///   replica starts over.
+    /// - A run has begun without events that this replica had reported. Its disk was rolled back,
+    ///   and its later updates are concurrent with stable ones. So it starts over, too.
+    /// - This replica lacks such events or own ones, but has issued nothing since. It keeps its
+    ///   data, and continues as a new replica.
     void compare(ReplicaId member, PeerMessage.RunsKnown theirs) {
         if (!theirs.of().equals(context.self)
                 || context.lifecycle.hasEnded()
@@ -68,21 +120,48 @@ final class IdentityHandler {
             return;
         }
         var own = context.delivered().get(context.self);
-        var common = context.runs().common(RunHistory.read(theirs.runs()));
+        var records = records();
+        var common =
+                Math.max(
+                        records.with(context.runs()).common(RunHistory.read(theirs.runs())),
+                        stableAtStart);
         if (own > common && theirs.count() > common) {
-            var why =
-                    "%s knows other updates of %s behind the first %d: this data is a copy, or was copied, and both have gone on"
-                            .formatted(member, context.self, common);
-            context.identityCheck.unreachable(member);
-            if (accusations.isUpheld(
+            fork(
                     member,
+                    common,
                     "it knows other updates of this replica",
-                    witness -> follows(witness, common))) {
-                context.lifecycle.startOver(why, OptionalLong.of(common));
-            }
+                    "%s knows other updates of %s behind the first %d: this data is a copy, or was copied, and both have gone on"
+                            .formatted(member, context.self, common));
+        } else if (records.eventsAtRunAfter(theirs.count()).orElse(Long.MAX_VALUE)
+                < theirs.reported()) {
+            fork(
+                    member,
+                    theirs.count(),
+                    "this replica has lost updates that it had reported",
+                    "%s has written without updates that it had reported to %s: this data is an earlier copy"
+                            .formatted(context.self, member));
         } else {
             context.identityCheck.passed(member, context.time.steady());
             context.meet(member, VectorClock.EMPTY.with(context.self, theirs.count()));
+            if (context.lifecycle.isComplete() && context.delivered().total() < theirs.reported()) {
+                context.lifecycle.renew(
+                        "%s has reported %d updates to %s, but here only %d are known"
+                                .formatted(
+                                        context.self,
+                                        theirs.reported(),
+                                        member,
+                                        context.delivered().total()));
+            }
+        }
+    }
+
+    /// Starts over, unless other members contradict.
+    ///
+    /// @param common the number of own events that the member has, too
+    private void fork(ReplicaId member, long common, String claim, String why) {
+        context.identityCheck.unreachable(member);
+        if (accusations.isUpheld(member, claim, witness -> follows(witness, common))) {
+            context.lifecycle.startOver(why, OptionalLong.of(common));
         }
     }
 

@@ -202,11 +202,24 @@ final class PeerReports {
                     var runs = view.read(RunHistory.key(member)).value();
                     if (runs.length() > 0
                             || Capability.EMPTY_RUNS.isIn(context.settings.release().level())) {
+                        var count = view.clock().get(member);
                         context.send(
                                 peer,
-                                new PeerMessage.RunsKnown(member, view.clock().get(member), runs));
+                                new PeerMessage.RunsKnown(
+                                        member, count, runs, reportedBefore(member, count)));
                     }
                 });
+    }
+
+    /// The number of events that a member had before its own event after the first `count`, or 0.
+    /// Stable events count too, because this replica may not have kept the member's reports.
+    private long reportedBefore(ReplicaId member, long count) {
+        if (!Capability.RETURNED_FLOORS.isIn(context.state.level())
+                || !context.membership().remains(member)) {
+            return 0;
+        }
+        var reported = context.stability.reportOf(member).clock().join(context.stability.stable());
+        return reported.get(member) > count ? 0 : reported.total() - reported.get(member) + count;
     }
 
     /// Whether this replica has data. Without data it sends no report, or its peers would send

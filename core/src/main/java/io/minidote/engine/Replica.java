@@ -554,6 +554,7 @@ public final class Replica {
         peerReports.tick();
         faultHandler.tick();
         removalHandler.removalWait.tick();
+        identityHandler.tick();
         mergeHandler.tick();
         expiryCollector.tick();
         writer.evictor.tick();
@@ -582,6 +583,9 @@ public final class Replica {
             return;
         }
         context.removalDecision.heard(from);
+        if (envelope.cluster() == context.cluster()) {
+            context.identityCheck.met(from, context.time.steady());
+        }
         if (envelope.message() instanceof PeerMessage.YouAreForgotten(var told, var remaining)) {
             if (told.equals(context.self)) {
                 removalHandler.forgottenBy(envelope, remaining);

@@ -19,14 +19,15 @@ import java.util.List;
 /// others have 100 events of b and don't know that run. So their events after the 80th are
 /// different ones.
 ///
-/// @param runs the oldest first, at most [#MOST]
+/// @param runs the oldest first. An announced list has at most [#MOST]; the replica itself also
+///   keeps [RunRecords]
 public record RunHistory(List<Run> runs) {
 
     /// @param name random
     /// @param from the number of the replica's events before it
     public record Run(long name, long from) {}
 
-    static final int MOST = 16;
+    public static final int MOST = 16;
 
     private static final RunHistory NONE = new RunHistory(List.of());
 

@@ -117,6 +117,14 @@ class PeerCodecTest {
     }
 
     @Test
+    void goldenRunsWithReportedEvents() {
+        var envelope = new Envelope(A, 0xC1, new PeerMessage.RunsKnown(A, 3, Bytes.of("r"), 300));
+        var bytes = PeerCodec.write(envelope);
+        assertThat(HexFormat.of().formatHex(bytes.toArray())).endsWith("c1" + "6401030172ac02");
+        assertThat(PeerCodec.read(bytes)).isEqualTo(new Decoded.Value<>(envelope));
+    }
+
+    @Test
     void goldenTakenEvents() {
         var envelope = new Envelope(A, 0xC1, new PeerMessage.Taken(VectorClock.EMPTY.with(A, 300)));
         var bytes = PeerCodec.write(envelope);

@@ -8,6 +8,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.engine.context.IdentityCheck;
+import io.minidote.membership.RunHistory;
+import io.minidote.membership.RunRecords;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -16,6 +18,8 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class IdentityCheckTest {
 
@@ -140,6 +144,91 @@ class IdentityCheckTest {
         cluster.settle();
         assertThat(a.startOver || a.renew).isFalse();
         assertThat(cluster.machine("b").view.read(SET).value()).hasSize(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {15, 16, 17, 60})
+    void aCrashLoopWithoutALinkIsNoCopy(int starts) {
+        restartAndSettle();
+        a.update(add("common"));
+        cluster.settle();
+        crashLoop(starts);
+        cluster.cut.clear();
+        pass(15_000);
+        assertThat(a.startOver || a.renew).isFalse();
+        assertThat(cluster.machine("b").view.read(SET).value()).hasSize(1 + starts);
+        assertThat(a.view.read(RunRecords.key(a.id)).size())
+                .as("the records of runs, once they are stable")
+                .isLessThanOrEqualTo(RunHistory.MOST);
+    }
+
+    @Test
+    void aCopyIsNoticedAfterACrashLoop() {
+        goApart(4, 1);
+        crashLoop(40);
+        cluster.cut.clear();
+        cluster.settle();
+        assertThat(a.startOver).isTrue();
+    }
+
+    private void crashLoop(int starts) {
+        cluster.isolate("a");
+        for (var i = 0; i < starts; i++) {
+            restartAndCheck();
+            run(PATIENCE);
+            assertThat(a.update(add("start " + i))).isInstanceOf(Response.Updated.class);
+        }
+        cluster.deliverAll();
+    }
+
+    /// Rolls a's disk back behind an update of b that has become stable.
+    private void rollBackAfterReceiving() {
+        restartAndSettle();
+        var disk = List.copyOf(a.log);
+        cluster.machine("b").update(add("received"));
+        pass(2_000);
+        a.log.clear();
+        a.log.addAll(disk);
+        a.synced = disk.size();
+    }
+
+    @Test
+    void aRolledBackDiskThatHadOnlyReceivedIsNoticedBeforeTheFirstWrite() {
+        rollBackAfterReceiving();
+        restartAndCheck();
+        cluster.settle();
+        assertThat(a.renew).isTrue();
+        assertThat(a.startOver).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 20})
+    void itsWritesWithoutALinkAreAFork(int starts) {
+        rollBackAfterReceiving();
+        crashLoop(starts);
+        cluster.cut.clear();
+        cluster.settle();
+        assertThat(a.startOver).isTrue();
+        assertThat(cluster.machine("b").view.read(SET).value()).hasSize(1);
+    }
+
+    @Test
+    void aMemberThatHasJoinedSinceTheCopyGetsNoUpdateOfIt() {
+        restartAndSettle();
+        var disk = List.copyOf(a.log);
+        cluster.machine("b").update(add("received"));
+        cluster.wipe("d", 4);
+        cluster.introduce("a", "b", "c", "d");
+        pass(4_000);
+        a.log.clear();
+        a.log.addAll(disk);
+        a.synced = disk.size();
+        crashLoop(1);
+        cluster.heal("a", "d");
+        cluster.introduce("a", "d");
+        pass(9_000);
+        assertThat(cluster.machine("d").view.read(SET).value()).hasSize(1);
+        assertThat(a.startOver).isTrue();
     }
 
     /// a admits d, but d receives no state. The others don't reach d.

@@ -44,6 +44,10 @@ public final class IdentityCheck {
     /// The uncompared members whose latest greeting had no event of this replica.
     private final SortedSet<ReplicaId> blank = new TreeSet<>();
 
+    /// The members at the start, and the peers that have been heard since. It is empty once a
+    /// member has compared.
+    private final SortedSet<ReplicaId> met = new TreeSet<>();
+
     private Instant until = Instant.EPOCH;
     private Instant lastTick = Instant.EPOCH;
 
@@ -58,6 +62,7 @@ public final class IdentityCheck {
     public void begin(Collection<ReplicaId> others, Duration atMost, Instant now) {
         awaited.addAll(others);
         others.forEach(this::unreachable);
+        met.addAll(others);
         until = now.plus(atMost);
         lastTick = now;
         isRunUnannounced = !others.isEmpty();
@@ -81,6 +86,15 @@ public final class IdentityCheck {
         blank.remove(member);
     }
 
+    /// A peer of this cluster has sent a message. An earlier copy of a disk doesn't know the
+    /// members that have joined since. So until one member has compared, each new peer has to
+    /// compare too.
+    public void met(ReplicaId peer, Instant now) {
+        if (!met.isEmpty() && met.add(peer)) {
+            uncompared.put(peer, now.plus(COMPARING));
+        }
+    }
+
     /// A member is reachable, and has to compare.
     ///
     /// @param count the number of this replica's events that the member has
@@ -102,6 +116,7 @@ public final class IdentityCheck {
 
     /// A member has compared: everything that it has of this replica is here.
     public void passed(ReplicaId member, Instant now) {
+        met.clear();
         uncompared.remove(member);
         if (awaited.remove(member)) {
             var soon = now.plus(AFTER_FIRST);

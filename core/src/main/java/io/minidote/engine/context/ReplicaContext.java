@@ -397,7 +397,9 @@ public final class ReplicaContext {
 
     /// Whether a peer has yet to report which runs of this replica it knows.
     public boolean compares(ReplicaId peer) {
-        return identityCheck.isUncompared(peer) && accepts(peer) && !runs().isEmpty();
+        return identityCheck.isUncompared(peer)
+                && (accepts(peer) || !membership().contains(peer))
+                && !runs().isEmpty();
     }
 
     /// Whether no data is sent to a peer yet, because this replica may be a copy.

@@ -93,10 +93,11 @@ public final class ReplicaTime {
     }
 
     /// A time that has passed, by the recovered data or by the first data of a new replica. A
-    /// remote time beyond the own clock proves nothing, because either clock may be wrong.
+    /// remote time counts only up to the own clock, because either clock may be wrong.
     private Instant latestInData(Instant clock) {
         var own = lastOwn.equals(HybridTime.ZERO) ? hybrid.last() : lastOwn;
-        return (replayed.instant().isAfter(clock) ? own : own.max(replayed)).instant();
+        return own.max(replayed.instant().isAfter(clock) ? HybridTime.at(clock) : replayed)
+                .instant();
     }
 
     private void compare(Membership membership) {

@@ -62,7 +62,7 @@ final class FaultInjector {
         this.chance = chance;
         this.damage = damage;
         freezes = new Freezes(run, nodes, network);
-        var _ = new RolledBackVolumes(run, nodes, operator);
+        var _ = new RolledBackVolumes(run, nodes, network, operator, sessions);
         if (run.is(Setup.Kind.ONLY_SLOW)) {
             calmMicros = 0;
             joinAndCut();

@@ -592,7 +592,8 @@ final class RunningNode {
                 trace("renews", why, 0);
                 node.renew();
             }
-            case Action.StartOver(var why, _, var writes) -> {
+            case Action.StartOver(var why, var common, var writes) -> {
+                common.ifPresent(_ -> run.tell(new Event.Forked(self)));
                 trace("starts over", why, 0);
                 node.startOver(writes);
             }

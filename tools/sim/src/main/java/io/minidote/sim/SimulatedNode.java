@@ -103,6 +103,8 @@ final class SimulatedNode {
     /// The own events of the latest replica whose volume was rolled back.
     private VectorClock rolledBack = VectorClock.EMPTY;
 
+    private Duration rolledBackCheck = Duration.ZERO;
+
     /// The earliest time of the next start.
     private long downUntil;
 
@@ -367,7 +369,7 @@ final class SimulatedNode {
         fresh = false;
         if (run.has(Feature.IDENTITY_CHECKS)) {
             run.tally.add(Count.IDENTITY_CHECKED, recovered.isEmpty() ? 0 : 1);
-            var limit = isRolledBack() ? RolledBackVolumes.LONG_CHECK : RolledBackVolumes.CHECK;
+            var limit = isRolledBack() ? rolledBackCheck : RolledBackVolumes.CHECK;
             run.tell(new Event.BeganIdentityCheck(self, limit));
             process.addUrgent(new Input.CheckIdentity(limit));
         }
@@ -472,7 +474,9 @@ final class SimulatedNode {
     /// Replaces the disk by an earlier copy, which the node can't tell from the original.
     ///
     /// @param micros the time until the next start
-    void rollBack(SimulatedDisk copy, long micros) {
+    /// @param check the longest time of its identity checks
+    void rollBack(SimulatedDisk copy, long micros, Duration check) {
+        rolledBackCheck = check;
         var replica = self;
         rolledBack = VectorClock.EMPTY.with(replica, durable().get(replica));
         lose();

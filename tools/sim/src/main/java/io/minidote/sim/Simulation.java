@@ -221,7 +221,10 @@ public final class Simulation {
     private void live() {
         chooseClients();
         var wrongClock = new WrongClock(run, nodes, network, sessions);
-        while (events < run.setup.events(options.steps()) || wrongClock.isBusy()) {
+        var crashLoop = new CrashLoop(run, nodes, network, sessions);
+        while (events < run.setup.events(options.steps())
+                || wrongClock.isBusy()
+                || crashLoop.isBusy()) {
             next();
         }
         run.isCalm = true;

@@ -5,13 +5,16 @@ import static io.minidote.sim.BrokenReplicas.checker;
 import static io.minidote.sim.DrawnFeaturesTest.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.membership.RunHistory;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
 import io.minidote.sim.checker.Checkers;
 import java.util.List;
 import java.util.function.LongFunction;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -90,6 +93,51 @@ class BrokenNodesTest {
                 .in(with(Feature.IDENTITY_CHECKS))
                 .from(4)
                 .notices(replacing(Input.CheckIdentity.class, NOTHING));
+    }
+
+    @Test
+    void aMemberThatReturnsNoReportedEventsIsNoticed() {
+        checker("P10 identity")
+                .in(number -> SimulationOptions.of(200_025_884 + number))
+                .notices(
+                        changingRuns(known ->
+                                new PeerMessage.RunsKnown(
+                                        known.of(), known.count(), known.runs())));
+    }
+
+    /// The replica finds none of the runs that a member knows, as if it had dropped them.
+    @Test
+    void aReplicaThatDropsUnstableRunsIsNoticed() {
+        checker("P10 identity")
+                .in(with(Feature.IDENTITY_CHECKS))
+                .notices(
+                        changingRuns(known -> {
+                            var others =
+                                    RunHistory.read(known.runs()).runs().stream()
+                                            .map(run -> new RunHistory.Run(~run.name(), run.from()))
+                                            .toList();
+                            return new PeerMessage.RunsKnown(
+                                    known.of(), known.count(), new RunHistory(others).text());
+                        }));
+    }
+
+    private static Subject.Maker changingRuns(UnaryOperator<PeerMessage.RunsKnown> change) {
+        return breaking(real ->
+                new Broken(real) {
+                    @Override
+                    Input input(Input input) {
+                        return input
+                                        instanceof
+                                        Input.Received(
+                                                Envelope(
+                                                        var from,
+                                                        var cluster,
+                                                        PeerMessage.RunsKnown known))
+                                ? new Input.Received(
+                                        new Envelope(from, cluster, change.apply(known)))
+                                : input;
+                    }
+                });
     }
 
     private static Subject.Maker replacing(Class<? extends Input> kind, Input other) {

@@ -62,6 +62,9 @@ public sealed interface Event {
     /// and must issue nothing.
     record RolledBack(ReplicaId at) implements Event {}
 
+    /// A replica has taken its data for a copy, and starts over.
+    record Forked(ReplicaId at) implements Event {}
+
     /// A replica was forgotten: its disk is set aside, and its node goes on as a new replica on a
     /// fresh one.
     ///

@@ -31,6 +31,15 @@ final class P10Identity extends Checker {
     /// Those of them that run on an earlier copy of their disk.
     private final Set<ReplicaId> rolledBack = new HashSet<>();
 
+    /// How many own dots these had issued before. They may issue further ones while they are cut
+    /// off.
+    private final Map<ReplicaId, Long> issuedBefore = new HashMap<>();
+
+    /// Those further transactions that a peer has logged. Other peers must then take them from it.
+    private final Set<Dot> accepted = new HashSet<>();
+
+    private final Map<ReplicaId, VectorClock> stable = new HashMap<>(); // never iterated
+
     /// How many own dots the log of each replica had.
     private final Map<ReplicaId, Long> issued = new HashMap<>();
 
@@ -70,6 +79,7 @@ final class P10Identity extends Checker {
                         "%s runs again, and its disk was lost",
                         at);
                 started.add(at);
+                stable.remove(at);
             }
             case Event.Appended(var at, var tagged) -> {
                 var origin = tagged.first().replica();
@@ -79,10 +89,23 @@ final class P10Identity extends Checker {
                         at,
                         tagged.first());
                 require(
-                        !origin.equals(at) || !rolledBack.contains(at),
+                        !origin.equals(at)
+                                || !rolledBack.contains(at)
+                                || tagged.first().counter() > issuedBefore.getOrDefault(at, 0L),
                         "%s runs on an earlier copy of its disk, and has issued %s again",
                         at,
                         tagged.first());
+                if (rolledBack.contains(origin)
+                        && !origin.equals(at)
+                        && tagged.first().counter() > issuedBefore.getOrDefault(origin, 0L)
+                        && accepted.add(tagged.first())) {
+                    check(
+                            tagged.after().covers(stable.getOrDefault(at, VectorClock.EMPTY)),
+                            "%s has accepted %s from an earlier copy of a disk, which lacks the stable events %s",
+                            at,
+                            tagged.first(),
+                            stable.getOrDefault(at, VectorClock.EMPTY));
+                }
                 if (tagged.payload() instanceof Transaction.Reissued transaction) {
                     reissuing.put(
                             tagged.first(), new Reissuing(tagged.last().counter(), transaction));
@@ -94,6 +117,7 @@ final class P10Identity extends Checker {
             case Event.Published(var at, var view) -> {
                 shown.put(at, view.clock().get(at));
                 clocks.put(at, view.clock());
+                stable.put(at, view.stable());
             }
             case Event.Left(var at, var elsewhere) ->
                     check(
@@ -109,7 +133,12 @@ final class P10Identity extends Checker {
                 forgotten.remove(at);
                 excuse(elsewhere);
             }
-            case Event.RolledBack(var at) -> rolledBack.add(at);
+            case Event.RolledBack(var at) -> {
+                rolledBack.add(at);
+                issuedBefore.put(at, issued.getOrDefault(at, 0L));
+            }
+            case Event.Forked(var at) ->
+                    require(rolledBack.contains(at), "%s takes its own disk for a copy", at);
             case Event.SetAside(var at, var elsewhere) -> {
                 if (!rolledBack.contains(at)) {
                     forgotten.put(at, 0L);
