@@ -25,10 +25,6 @@ final class IdentityHandler {
     private final Writer writer;
     private final Accusations accusations;
 
-    /// The own events that all members had before this start. Later reports prove nothing, because
-    /// they may count the events of a copy.
-    private long stableAtStart;
-
     private Instant nextLook = Instant.EPOCH;
 
     /// The stable own events at the latest search that found no record to remove.
@@ -47,7 +43,7 @@ final class IdentityHandler {
         if (context.lifecycle.isComplete()) {
             var others = new TreeSet<>(context.membership().remaining());
             others.remove(context.self);
-            stableAtStart = context.stability.stable().get(context.self);
+            context.identityCheck.stableAtStart(context.stability.stable().get(context.self));
             context.identityCheck.begin(others, atMost, context.time.steady());
         }
     }
@@ -92,17 +88,13 @@ final class IdentityHandler {
                 || context.identityCheck.isRunUnannounced()) {
             return;
         }
-        var superseded = records().superseded(stable);
+        var superseded = context.runRecords().superseded(stable);
         if (superseded.isEmpty()) {
             keptAt = stable;
         } else {
             var remove = new AddWinsSet.Operation.Remove(superseded);
             var _ = writer.issue(new Transaction.Changes(List.of(new Effect<>(0, key, remove))));
         }
-    }
-
-    private RunRecords records() {
-        return new RunRecords(context.state.get(RunRecords.key(context.self)));
     }
 
     /// Compares this replica's data with the knowledge of a member. There are three differences:
@@ -120,11 +112,7 @@ final class IdentityHandler {
             return;
         }
         var own = context.delivered().get(context.self);
-        var records = records();
-        var common =
-                Math.max(
-                        records.with(context.runs()).common(RunHistory.read(theirs.runs())),
-                        stableAtStart);
+        var common = context.commonWith(RunHistory.read(theirs.runs()));
         if (own > common && theirs.count() > common) {
             fork(
                     member,
@@ -132,7 +120,7 @@ final class IdentityHandler {
                     "it knows other updates of this replica",
                     "%s knows other updates of %s behind the first %d: this data is a copy, or was copied, and both have gone on"
                             .formatted(member, context.self, common));
-        } else if (records.eventsAtRunAfter(theirs.count()).orElse(Long.MAX_VALUE)
+        } else if (context.runRecords().eventsAtRunAfter(theirs.count()).orElse(Long.MAX_VALUE)
                 < theirs.reported()) {
             fork(
                     member,

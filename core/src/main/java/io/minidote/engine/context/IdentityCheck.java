@@ -57,6 +57,18 @@ public final class IdentityCheck {
     /// Whether the members have yet to be told that a run has begun.
     private boolean isRunUnannounced;
 
+    /// The own events that all members had before this start. Later reports prove nothing, because
+    /// they may count the events of a copy.
+    private long stableAtStart;
+
+    public void stableAtStart(long events) {
+        stableAtStart = events;
+    }
+
+    long stableAtStart() {
+        return stableAtStart;
+    }
+
     /// @param others the other members
     /// @param atMost time to wait for them if none is reachable
     public void begin(Collection<ReplicaId> others, Duration atMost, Instant now) {

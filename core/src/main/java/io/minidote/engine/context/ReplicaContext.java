@@ -31,6 +31,7 @@ import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.membership.RemovalDecision;
 import io.minidote.membership.RunHistory;
+import io.minidote.membership.RunRecords;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
@@ -410,6 +411,24 @@ public final class ReplicaContext {
     /// This replica's own runs.
     public RunHistory runs() {
         return RunHistory.read(state.get(RunHistory.key(self)).value());
+    }
+
+    public RunRecords runRecords() {
+        return new RunRecords(state.get(RunRecords.key(self)));
+    }
+
+    /// The number of own events that this replica shares with data that has these runs of it, if
+    /// both have more.
+    public long commonWith(RunHistory theirs) {
+        return Math.max(runRecords().with(runs()).common(theirs), identityCheck.stableAtStart());
+    }
+
+    /// Whether the state of an uncompared peer has other events of this replica under the same
+    /// dots. A merge would drop the runs of both, and so hide the fork from the comparison.
+    public boolean isForkedFrom(View theirs, ReplicaId peer) {
+        return compares(peer)
+                && Math.min(delivered().get(self), theirs.clock().get(self))
+                        > commonWith(RunHistory.read(theirs.read(RunHistory.key(self)).value()));
     }
 
     /// Ends this replica if a peer knows events of it that are missing here: the disk was restored
