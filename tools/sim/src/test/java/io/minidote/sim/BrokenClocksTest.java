@@ -107,7 +107,10 @@ class BrokenClocksTest {
 
     @Test
     void aReplicaThatIsCutOffReturnsToItsOwnClock() {
-        checker("right time").in(with(Feature.WRONG_CLOCKS)).notices(breaking(ForgetsVotes::new));
+        checker("right time")
+                .from(11)
+                .in(with(Feature.WRONG_CLOCKS))
+                .notices(breaking(ForgetsVotes::new));
     }
 
     /// Takes the clock of a peer that has been silent for a second to be its own.
