@@ -208,16 +208,29 @@ public final class FrameCodec {
                 in -> {
                     in.skipClockSince();
                     in.skipClockWithin();
-                    in.readSigned();
-                    return new Tagged<>(
-                            frame.first(),
-                            frame.dots(),
+                    var after =
                             VectorClock.EMPTY.with(
-                                    frame.first().replica(), frame.first().counter() - 1),
-                            VectorClock.EMPTY,
-                            HybridTime.ZERO,
-                            readPayload(in, frame.dots()));
+                                    frame.first().replica(), frame.first().counter() - 1);
+                    return readRest(frame, after, VectorClock.EMPTY, HybridTime.ZERO, in);
                 });
+    }
+
+    /// The same if its clock and its time are known from elsewhere.
+    public static Decoded<Tagged<Transaction>> readAt(
+            Frame frame, VectorClock after, HybridTime time) {
+        return Decoded.of(
+                new CausalReader(frame.bytes()),
+                in -> {
+                    in.skipClockSince();
+                    return readRest(frame, after, in.readClockWithin(after), time, in);
+                });
+    }
+
+    private static Tagged<Transaction> readRest(
+            Frame frame, VectorClock after, VectorClock seen, HybridTime time, CausalReader in) {
+        in.readSigned(); // the difference of the time
+        return new Tagged<>(
+                frame.first(), frame.dots(), after, seen, time, readPayload(in, frame.dots()));
     }
 
     static void checkFollows(CausalReader in, Frame frame, Head before, VectorClock after) {

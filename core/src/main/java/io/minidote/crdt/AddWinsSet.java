@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.NullCheck;
 import io.minidote.base.PersistentMap;
@@ -7,9 +8,7 @@ import io.minidote.base.TreeEntry;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotMap;
@@ -120,10 +119,25 @@ public final class AddWinsSet
     }
 
     @Override
-    public Prepared<Operation> again(Operation effect, Predicate<Dot> saw, HybridTime time) {
-        return effect instanceof Operation.Add
-                ? Prepared.as(effect)
-                : Prepared.refused("it takes something away");
+    public Prepared<Operation> again(Operation effect, Original original) {
+        Predicate<Bytes> isSeen = element -> original.sawAll(members.entries().get(element));
+        return prepare(
+                switch (effect) {
+                    case Operation.Add(var elements) ->
+                            new Operation.Add(elements.stream().filter(isSeen).toList());
+                    case Operation.Remove(var elements) ->
+                            new Operation.Remove(elements.stream().filter(isSeen).toList());
+                    case Operation.Reset() -> {
+                        var seen = new ArrayList<Bytes>();
+                        members.forEach((element, dots) -> {
+                            if (original.sawAll(dots)) {
+                                seen.add(element);
+                            }
+                        });
+                        yield seen.size() == size() ? effect : new Operation.Remove(seen);
+                    }
+                },
+                original.self());
     }
 
     @Override

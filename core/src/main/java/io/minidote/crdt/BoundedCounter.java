@@ -1,9 +1,9 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.OriginTotals;
@@ -15,7 +15,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// A counter that is never below zero at any replica, without coordination between replicas: each
@@ -347,10 +346,10 @@ public record BoundedCounter(List<Holding> holdings)
     }
 
     @Override
-    public Prepared<Operation> again(Effect effect, Predicate<Dot> saw, HybridTime time) {
+    public Prepared<Effect> again(Effect effect, Original original) {
         return switch (effect) {
-            case Effect.Grant(var n, _) -> Prepared.as(new Operation.Increment(n));
-            case Effect.Spend _ -> Prepared.refused("it takes something away");
+            case Effect.Grant(var n, _) -> prepare(new Operation.Increment(n), original.self());
+            case Effect.Spend _ -> Prepared.refused("it spends rights of the forgotten replica");
             case Effect.Move _ -> Prepared.refused("it transfers rights");
         };
     }

@@ -1,8 +1,8 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -114,13 +114,15 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return merge(mine, other, theirs);
     }
 
-    /// The operation that reissues an effect of a forgotten replica which will never arrive here,
-    /// or the reason why it must not be reissued: a removal would remove more than it had seen.
+    /// The effect that reissues one of a forgotten replica, which will never arrive here. It aims
+    /// at the result of the original after a healed partition.
     ///
-    /// @param saw accepts the dots here that its issuer had seen
-    /// @param time of its commit
-    default Prepared<O> again(E effect, Predicate<Dot> saw, HybridTime time) {
-        return Prepared.refused("it takes something away");
+    /// So a removal takes only the content that the original had seen. An add is left out if the
+    /// element has an unseen add, which a later removal could otherwise not spare.
+    ///
+    /// @return a refusal if no effect has that result
+    default Prepared<E> again(E effect, Original original) {
+        return Prepared.refused("its type can't repeat it");
     }
 
     /// The value for clients, without any metadata of replication: a [Boolean], [Long],

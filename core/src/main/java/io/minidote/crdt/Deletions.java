@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -39,6 +40,9 @@ public record Deletions(DotFun<HybridTime> made)
 
     public static final DataType<Deletions, Operation, Operation> TYPE = new Type();
 
+    /// The note on an effect that is not reissued because of a deletion.
+    public static final String WINS = "it has lost against a concurrent deletion";
+
     public enum Operation {
         DELETE
     }
@@ -68,6 +72,14 @@ public record Deletions(DotFun<HybridTime> made)
     @Override
     public Deletions apply(Operation operation, Stamp stamp) {
         return new Deletions(made.without(stamp::saw).with(stamp.dot(), stamp.time()));
+    }
+
+    @Override
+    public Prepared<Operation> again(Operation effect, Original original) {
+        if (!allSeen(original::saw)) {
+            original.note("the key was also deleted concurrently");
+        }
+        return Prepared.as(effect);
     }
 
     @Override

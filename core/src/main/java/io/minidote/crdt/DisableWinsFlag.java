@@ -1,17 +1,15 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.RemoveWinsDots;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
-import java.util.function.Predicate;
 
 /// A flag in which a disable wins over a concurrent enable.
 ///
@@ -52,10 +50,17 @@ public record DisableWinsFlag(RemoveWinsDots enabled)
     }
 
     @Override
-    public Prepared<Operation> again(Operation effect, Predicate<Dot> saw, HybridTime time) {
-        return effect instanceof Operation.Enable
-                ? Prepared.as(effect)
-                : Prepared.refused("it takes something away");
+    public Prepared<Operation> again(Operation effect, Original original) {
+        var isNeeded =
+                switch (effect) {
+                    case Operation.Enable() -> enabled.takesAdd(original);
+                    case Operation.Disable() -> {
+                        enabled.noteRemove(original);
+                        yield true;
+                    }
+                    case Operation.Reset() -> enabled.isResetBy(original);
+                };
+        return isNeeded ? prepare(effect, original.self()) : Prepared.nothing();
     }
 
     @Override

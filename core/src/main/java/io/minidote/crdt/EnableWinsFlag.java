@@ -1,16 +1,14 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
-import java.util.function.Predicate;
 
 /// A flag in which an enable wins over a concurrent disable.
 ///
@@ -49,10 +47,8 @@ public record EnableWinsFlag(DotSet enabling)
     }
 
     @Override
-    public Prepared<Operation> again(Operation effect, Predicate<Dot> saw, HybridTime time) {
-        return effect instanceof Operation.Enable
-                ? Prepared.as(effect)
-                : Prepared.refused("it takes something away");
+    public Prepared<Operation> again(Operation effect, Original original) {
+        return original.sawAll(enabling) ? prepare(effect, original.self()) : Prepared.nothing();
     }
 
     @Override

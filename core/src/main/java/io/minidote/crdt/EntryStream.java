@@ -1,11 +1,11 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
@@ -15,7 +15,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -435,36 +434,9 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
         }
     }
 
-    /// Deliveries are not reissued: the remaining replicas deliver those entries again.
     @Override
-    public Prepared<StreamOperation> again(
-            StreamEffect effect, Predicate<Dot> saw, HybridTime time) {
-        return switch (effect) {
-            case StreamEffect.Add(var id, _, _, _) when contains(id) -> Prepared.nothing();
-            case StreamEffect.Add(var id, _, _, var packed) ->
-                    Prepared.as(new StreamOperation.Restore(id, StreamEntry.unpack(packed)));
-            case StreamEffect.CreateGroup(var group, var after, _) ->
-                    hasGroup(group)
-                            ? Prepared.nothing()
-                            : Prepared.as(new StreamOperation.CreateGroup(group, after));
-            case StreamEffect.CreateConsumer _,
-                    StreamEffect.RestoreConsumer _,
-                    StreamEffect.Deliver _,
-                    StreamEffect.Claim _ ->
-                    Prepared.nothing();
-            case StreamEffect.SetLast(var id, _) ->
-                    id.compareTo(lastId()) <= 0
-                            ? Prepared.nothing()
-                            : Prepared.as(new StreamOperation.SetLast(id, OptionalLong.empty()));
-            case StreamEffect.MoveGroup _ -> Prepared.refused("it moves a group");
-            case StreamEffect.Delete _,
-                    StreamEffect.Trim _,
-                    StreamEffect.Reset _,
-                    StreamEffect.DestroyGroup _,
-                    StreamEffect.DeleteConsumer _,
-                    StreamEffect.Acknowledge _ ->
-                    Prepared.refused("it takes something away");
-        };
+    public Prepared<StreamEffect> again(StreamEffect effect, Original original) {
+        return new StreamReissue(this, original).of(effect);
     }
 
     @Override

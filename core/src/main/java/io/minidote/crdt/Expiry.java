@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.FewElements;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -53,6 +54,9 @@ public record Expiry(DotFun<Expiry.Life> lives)
 
     /// The latest time at which something can expire.
     public static final long LATEST = Long.MAX_VALUE - 1;
+
+    /// The note on a reissued life that finds no content.
+    public static final String NO_CONTENT = "its content has been removed, or has expired";
 
     /// The end of an unlimited life.
     static final long FOREVER = Long.MAX_VALUE;
@@ -321,16 +325,35 @@ public record Expiry(DotFun<Expiry.Life> lives)
     }
 
     @Override
-    public Prepared<Operation> again(Operation effect, Predicate<Dot> saw, HybridTime time) {
-        return switch (effect) {
-            case Operation.Reset _, Operation.Leave _ ->
-                    Prepared.refused("it takes something away");
-            case Operation.Free _ -> Prepared.nothing();
-            case Operation.ExpireAt _, Operation.Persist _, Operation.Give _ ->
-                    lives.without(saw).isEmpty()
-                            ? Prepared.as(effect)
-                            : Prepared.refused("the expiry was changed since");
-        };
+    public Prepared<Operation> again(Operation effect, Original original) {
+        return again(effect, StringValue.EMPTY, original);
+    }
+
+    /// The same beside a string, on which it depends which life counts.
+    public Prepared<Operation> again(Operation effect, StringValue string, Original original) {
+        if (lives.isEmpty() && effect instanceof Operation.Leave) {
+            return Prepared.nothing(); // a concurrent update has removed that life
+        }
+        var unseen = lives.without(original::saw);
+        if (unseen.isEmpty()) {
+            return prepare(effect, original.self());
+        }
+        var own = EMPTY.apply(effect, original.stamp());
+        var both = unseen;
+        for (var life : own.lives.entries()) {
+            both = both.with(life.dot(), life.value());
+        }
+        var end = new Expiry(both).end(string);
+        if (end != end(string) || end != own.end(string) && !TYPE.removes(effect)) {
+            original.note("the time to live was also changed concurrently");
+        }
+        if (end == end(string)) {
+            return Prepared.nothing();
+        }
+        return Prepared.as(
+                end == own.end(string)
+                        ? effect
+                        : end == FOREVER ? new Operation.Persist() : new Operation.ExpireAt(end));
     }
 
     /// Milliseconds since 1970, or [#NEVER].

@@ -3,8 +3,6 @@ package io.minidote.crdt;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
-import io.minidote.clock.Dot;
-import io.minidote.clock.HybridTime;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import java.util.ArrayList;
@@ -13,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /// The assignment of several strings in a map as one change. Each string has the result of an
 /// assignment of its own; all share one dot.
@@ -139,22 +136,6 @@ public final class FieldAssignments {
                                 Map.entry(earlier.field().key(), Bytes.EMPTY),
                                 BY_NAME)
                         >= 0;
-    }
-
-    /// See [Crdt#again].
-    static Prepared<Operation> again(
-            Effect.Assign assign, Fields fields, Predicate<Dot> saw, HybridTime time) {
-        var strings = new ArrayList<Map.Entry<Bytes, Bytes>>();
-        for (var each : assign.assignments()) {
-            if (fields.again(each, saw, time) instanceof Prepared.Refused<?>(var why)) {
-                return Prepared.refused(why);
-            }
-            strings.add(
-                    Map.entry(
-                            each.field().key(),
-                            ((StringValue.Effect.Assign) each.effect()).bytes()));
-        }
-        return Prepared.as(new Operation.Assign(strings));
     }
 
     static Field.Effect<?, ?, ?> read(CausalReader in) {

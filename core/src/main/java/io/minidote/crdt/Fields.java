@@ -5,7 +5,6 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -286,16 +285,6 @@ record Fields(
 
     private <S extends Crdt<S, O, E>, O, E> int level(Field<S, O, E> field) {
         return field.type().stateLevel(get(field));
-    }
-
-    <S extends Crdt<S, O, E>, O, E> Prepared<Field.Change<?, ?, ?>> again(
-            Field.Effect<S, O, E> effect, Predicate<Dot> saw, HybridTime time) {
-        var field = effect.field();
-        return switch (get(field).again(effect.effect(), saw, time)) {
-            case Prepared.Effect<O>(var operation) -> Prepared.as(field.change(operation));
-            case Prepared.Nothing<O> _ -> Prepared.nothing();
-            case Prepared.Refused<O>(var why) -> Prepared.refused(field + ": " + why);
-        };
     }
 
     Fields merge(VectorClock mine, Fields other, VectorClock theirs, LongConsumer room) {

@@ -1,12 +1,11 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Codes;
@@ -85,9 +84,8 @@ public record GrowOnlyMap(Fields fields)
     }
 
     @Override
-    public Prepared<Field.Change<?, ?, ?>> again(
-            Field.Effect<?, ?, ?> effect, Predicate<Dot> saw, HybridTime time) {
-        return fields.again(effect, saw, time);
+    public Prepared<Field.Effect<?, ?, ?>> again(Field.Effect<?, ?, ?> effect, Original original) {
+        return new FieldReissue(fields, original).of(effect);
     }
 
     @Override

@@ -1,13 +1,12 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.NullCheck;
 import io.minidote.base.PersistentSortedSet;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
@@ -19,7 +18,6 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /// A set that only grows. No element is ever removed, so the set needs no dots.
@@ -66,8 +64,8 @@ public record GrowOnlySet(PersistentSortedSet<Bytes> elements)
     }
 
     @Override
-    public Prepared<Operation> again(Operation effect, Predicate<Dot> saw, HybridTime time) {
-        return Prepared.as(effect);
+    public Prepared<Operation> again(Operation effect, Original original) {
+        return prepare(effect, original.self());
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Rivals;
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.NullCheck;
 import io.minidote.base.Weighed;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.OriginTotals;
@@ -131,10 +131,16 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
     }
 
     @Override
-    public Prepared<Operation> again(Effect effect, Predicate<Dot> saw, HybridTime time) {
-        return effect instanceof Effect.Add(var registers, _)
-                ? Prepared.as(new Operation.Merge(registers))
-                : Prepared.refused("it takes something away");
+    public Prepared<Effect> again(Effect effect, Original original) {
+        return switch (effect) {
+            case Effect.Add _ -> confirm(effect, original.self());
+            case Effect.Reset(var seen) ->
+                    switch (Rivals.reset(adds, seen, original)) {
+                        case REISSUE -> prepare(new Operation.Reset(), original.self());
+                        case SKIP -> Prepared.nothing();
+                        case REFUSE -> Prepared.refused(Rivals.UNSEEN);
+                    };
+        };
     }
 
     @Override

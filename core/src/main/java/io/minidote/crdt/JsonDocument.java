@@ -1,11 +1,10 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
-import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -22,7 +21,6 @@ import io.minidote.json.JsonValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -102,14 +100,8 @@ public record JsonDocument(Content content, Shortening shortening)
     }
 
     @Override
-    public Prepared<JsonOperation> again(JsonEffect effect, Predicate<Dot> saw, HybridTime time) {
-        return outcome(() -> content.again(effect, saw, time).map(JsonDocument::repeat));
-    }
-
-    private static JsonOperation repeat(JsonEffect effect) {
-        var out = new CausalWriter();
-        effect.write(out);
-        return new JsonOperation.Repeat(out.toBytes());
+    public Prepared<JsonEffect> again(JsonEffect effect, Original original) {
+        return outcome(() -> content.again(effect, original));
     }
 
     /// The compact text; empty bytes if there is no document.

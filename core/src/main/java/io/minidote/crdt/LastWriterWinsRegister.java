@@ -1,10 +1,11 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Rivals;
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -14,7 +15,6 @@ import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /// A register that shows the newest of several concurrent assignments.
 ///
@@ -66,13 +66,17 @@ public record LastWriterWinsRegister(DotFun<LastWriterWinsRegister.Assigned> ass
     }
 
     @Override
-    public Prepared<Operation> again(Operation effect, Predicate<Dot> saw, HybridTime time) {
-        if (effect instanceof Operation.Reset) {
-            return Prepared.refused("it takes something away");
+    public Prepared<Operation> again(Operation effect, Original original) {
+        if (effect instanceof Operation.Assign) {
+            return Rivals.isNewest(assigned, original, Assigned::value)
+                    ? Prepared.as(effect)
+                    : Prepared.nothing();
         }
-        return DotFun.hasNewer(assigned.without(saw), time)
-                ? Prepared.refused("a newer value stands here")
-                : Prepared.as(effect);
+        if (DotFun.newest(assigned).filter(shown -> original.saw(shown.dot())).isEmpty()) {
+            return Prepared.nothing();
+        }
+        Rivals.noteReplaced(assigned, original, Assigned::value);
+        return Prepared.as(effect);
     }
 
     @Override

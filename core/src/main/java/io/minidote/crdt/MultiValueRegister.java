@@ -1,17 +1,16 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Rivals;
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
-import java.util.function.Predicate;
 
 /// A register that shows every assignment that no other has seen: several, if they were concurrent.
 ///
@@ -49,13 +48,13 @@ public record MultiValueRegister(DotFun<Bytes> assigned)
     }
 
     @Override
-    public Prepared<Operation> again(Operation effect, Predicate<Dot> saw, HybridTime time) {
-        if (effect instanceof Operation.Reset) {
-            return Prepared.refused("it takes something away");
+    public Prepared<Operation> again(Operation effect, Original original) {
+        if (original.sawAll(assigned.dots())) {
+            return prepare(effect, original.self());
         }
-        return assigned.without(saw).isEmpty()
-                ? Prepared.as(effect)
-                : Prepared.refused("there are values that it had not seen");
+        return effect instanceof Operation.Reset && !original.sawAny(assigned.dots())
+                ? Prepared.nothing()
+                : Prepared.refused(Rivals.UNSEEN);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.base.LazyList;
@@ -7,7 +8,6 @@ import io.minidote.base.NullCheck;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.budget.Price;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -521,20 +521,8 @@ public record RecursiveResetMap(Fields fields)
     }
 
     @Override
-    public Prepared<Operation> again(Effect effect, Predicate<Dot> saw, HybridTime time) {
-        return switch (effect) {
-            case Effect.Remove _, Effect.Clear _, Effect.ClearWithLives _ ->
-                    Prepared.refused("it takes something away");
-            case Effect.Assign assign -> FieldAssignments.again(assign, fields, saw, time);
-            case Effect.Update(var update) ->
-                    switch (fields.again(update, saw, time)) {
-                        case Prepared.Effect<Field.Change<?, ?, ?>>(var change) ->
-                                Prepared.as(new Operation.Update(change));
-                        case Prepared.Nothing<Field.Change<?, ?, ?>> _ -> Prepared.nothing();
-                        case Prepared.Refused<Field.Change<?, ?, ?>>(var why) ->
-                                Prepared.refused(why);
-                    };
-        };
+    public Prepared<Effect> again(Effect effect, Original original) {
+        return new FieldReissue(fields, original).of(effect);
     }
 
     @Override

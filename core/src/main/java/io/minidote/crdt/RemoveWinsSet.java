@@ -1,5 +1,7 @@
 package io.minidote.crdt;
 
+import java.util.ArrayList;
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.base.NullCheck;
@@ -8,9 +10,7 @@ import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotMap;
@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 
 /// A set in which a remove wins over a concurrent add.
 ///
@@ -124,10 +123,33 @@ public record RemoveWinsSet(
     }
 
     @Override
-    public Prepared<Operation> again(Operation effect, Predicate<Dot> saw, HybridTime time) {
-        return effect instanceof Operation.Add
-                ? Prepared.as(effect)
-                : Prepared.refused("it takes something away");
+    public Prepared<Operation> again(Operation effect, Original original) {
+        return prepare(
+                switch (effect) {
+                    case Operation.Add(var elements) ->
+                            new Operation.Add(
+                                    elements.stream()
+                                            .filter(element ->
+                                                    of(element).takesAdd(original.in(element)))
+                                            .toList());
+                    case Operation.Remove(var elements) -> {
+                        elements.forEach(element -> of(element).noteRemove(original.in(element)));
+                        yield effect;
+                    }
+                    case Operation.Reset() -> {
+                        var seen = new ArrayList<Bytes>();
+                        var sawAll = true;
+                        for (var element : touched()) {
+                            var isSeen = of(element).isResetBy(original.in(element));
+                            sawAll &= isSeen;
+                            if (isSeen && contains(element)) {
+                                seen.add(element);
+                            }
+                        }
+                        yield sawAll ? effect : new Operation.Remove(seen);
+                    }
+                },
+                original.self());
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Rivals;
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Codes;
@@ -83,10 +83,16 @@ public record ResettableCounter(OriginTotals totals)
     }
 
     @Override
-    public Prepared<Operation> again(Effect effect, Predicate<Dot> saw, HybridTime time) {
-        return effect instanceof Effect.Increment(var n, _)
-                ? Prepared.as(new Operation.Increment(n))
-                : Prepared.refused("it takes something away");
+    public Prepared<Effect> again(Effect effect, Original original) {
+        return switch (effect) {
+            case Effect.Increment _ -> confirm(effect, original.self());
+            case Effect.Reset(var seen) ->
+                    switch (Rivals.reset(totals, seen, original)) {
+                        case REISSUE -> prepare(new Operation.Reset(), original.self());
+                        case SKIP -> Prepared.nothing();
+                        case REFUSE -> Prepared.refused(Rivals.UNSEEN);
+                    };
+        };
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
@@ -7,9 +8,7 @@ import io.minidote.base.LazyList;
 import io.minidote.base.NullCheck;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
-import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Adjusted;
@@ -556,29 +555,8 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     }
 
     @Override
-    public Prepared<Operation> again(Effect effect, Predicate<Dot> saw, HybridTime time) {
-        return switch (effect) {
-            case Effect.Add(var added) -> {
-                var scores = new TreeMap<Bytes, Score>();
-                added.forEach(each -> scores.put(each.member(), each.score()));
-                yield scores.keySet().stream()
-                        .filter(member -> of(member).hasNewer(saw, time))
-                        .findFirst()
-                        .<Prepared<Operation>>map(member ->
-                                Prepared.refused(
-                                        "a newer score of '%s' stands here".formatted(member)))
-                        .orElseGet(() -> Prepared.as(new Operation.Add(scores)));
-            }
-            case Effect.AddIf(var condition, var added) -> {
-                var scores = new TreeMap<Bytes, Score>();
-                added.forEach(each -> scores.put(each.member(), each.score()));
-                yield Prepared.as(new Operation.AddIf(condition, scores));
-            }
-            case Effect.Increase(var member, var by, _) ->
-                    Prepared.as(new Operation.Increase(member, by));
-            case Effect.Remove _, Effect.Reset _, Effect.Retain _ ->
-                    Prepared.refused("it takes something away");
-        };
+    public Prepared<Effect> again(Effect effect, Original original) {
+        return new ScoreReissue(this, original).of(effect);
     }
 
     @Override

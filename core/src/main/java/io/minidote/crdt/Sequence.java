@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
@@ -13,7 +14,6 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.sequence.Hook;
-import io.minidote.crdt.sequence.Hook.Side;
 import io.minidote.crdt.sequence.JoinedChanges;
 import io.minidote.crdt.sequence.Moving;
 import io.minidote.crdt.sequence.Names;
@@ -34,7 +34,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import java.util.stream.LongStream;
 
 /// A list of byte strings, or a text of characters, for concurrent editing.
@@ -449,44 +448,9 @@ public final class Sequence implements Crdt<Sequence, Sequence.Operation, Sequen
         return runs.replace(place, 1, List.of(stretch.with(assigned)));
     }
 
-    /// An insert is reissued beside its former neighbour or, if that is missing, beside the element
-    /// that was reissued last.
     @Override
-    public Prepared<Operation> again(Effect effect, Predicate<Dot> saw, HybridTime time) {
-        if (!(effect instanceof Effect.Insert(var hook, var elements))) {
-            return Prepared.refused(
-                    effect instanceof Effect.Move
-                            ? "it moves elements that may have moved since"
-                            : "it takes something away");
-        }
-        if (hook.parent().isEmpty()) {
-            return Prepared.as(new Operation.Insert(0, elements));
-        }
-        var parent = hook.parent().get();
-        var place =
-                Optional.ofNullable(runs.find(parent))
-                        .or(() -> newest(parent.replica().name(), saw));
-        if (place.isEmpty()) {
-            return Prepared.refused("its neighbour is missing");
-        }
-        var at = place.get();
-        var index = at.at(at.index() + (hook.side() == Side.RIGHT ? 1 : 0)).shownBefore();
-        return Prepared.as(new Operation.Insert(index, elements));
-    }
-
-    /// The element with the greatest counter, of those that `saw` accepts and that a replica of
-    /// this name has inserted.
-    private Optional<Place> newest(String name, Predicate<Dot> saw) {
-        var newest = Optional.<Position>empty();
-        for (var places = runs.places(); places.hasNext(); ) {
-            var last = places.next().run().last();
-            if (last.replica().name().equals(name)
-                    && saw.test(last.dot())
-                    && (newest.isEmpty() || last.counter() > newest.get().counter())) {
-                newest = Optional.of(last);
-            }
-        }
-        return newest.map(runs::find);
+    public Prepared<Effect> again(Effect effect, Original original) {
+        return new SequenceReissue(this, original).of(effect);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.PatchedBytes;
 import io.minidote.base.Quota;
@@ -220,26 +221,9 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                 .orElse(DotSet.EMPTY);
     }
 
-    /// An effect that only adds is reissued. One that replaces content is not reissued if there is
-    /// content that it had not seen.
     @Override
-    public Prepared<Operation> again(Effect effect, Predicate<Dot> saw, HybridTime time) {
-        return switch (effect) {
-            case Effect.Assign(var bytes, _) ->
-                    adjusted.hasNewer(saw, time) || edits.hasOthers(saw)
-                            ? Prepared.refused("a newer value stands here")
-                            : Prepared.as(new Operation.Assign(bytes));
-            case Effect.Increment(var n, _) -> Prepared.as(new Operation.Increment(n));
-            case Effect.IncrementDecimal(var n, _) ->
-                    Prepared.as(new Operation.IncrementDecimal(n));
-            case Effect.Edited(var edit, _, _) ->
-                    edit.replaces()
-                                    && (edits.hasOthers(saw)
-                                            || !adjusted.assigned().without(saw).isEmpty())
-                            ? Prepared.refused("it would write over what it had not seen")
-                            : Prepared.as(edit);
-            case Effect.Reset _ -> Prepared.refused("it takes something away");
-        };
+    public Prepared<Effect> again(Effect effect, Original original) {
+        return new StringReissue(this, original).of(effect);
     }
 
     /// Two replicas may have folded different numbers of edits into the same assignment, or one of

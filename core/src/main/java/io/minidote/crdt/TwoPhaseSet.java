@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.NullCheck;
 import io.minidote.base.PersistentMap;
@@ -8,7 +9,6 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
 import io.minidote.clock.DotSet;
-import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotMap;
@@ -157,10 +157,28 @@ public record TwoPhaseSet(DotMap<Bytes> live, PersistentMap<Bytes, TwoPhaseSet.R
     }
 
     @Override
-    public Prepared<Operation> again(Operation effect, Predicate<Dot> saw, HybridTime time) {
-        return effect instanceof Operation.Add
-                ? Prepared.as(effect)
-                : Prepared.refused("it takes something away");
+    public Prepared<Operation> again(Operation effect, Original original) {
+        return switch (effect) {
+            case Operation.Add(var elements) ->
+                    some(
+                            elements,
+                            element -> !removed.contains(element) && !contains(element),
+                            Operation.Add::new);
+            case Operation.Remove(var elements) ->
+                    some(elements, element -> !removed.contains(element), Operation.Remove::new);
+            case Operation.Reset() -> {
+                var seen =
+                        live.keys().stream()
+                                .filter(element -> original.sawAny(live.get(element)))
+                                .toList();
+                if (seen.size() < size()) {
+                    original.note("elements that were also added concurrently stay");
+                }
+                yield prepare(
+                        seen.size() < size() ? new Operation.Remove(seen) : effect,
+                        original.self());
+            }
+        };
     }
 
     /// All replicas agree on the first adds of an element, so the first adds of both sides are

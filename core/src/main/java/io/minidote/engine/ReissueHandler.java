@@ -1,5 +1,10 @@
 package io.minidote.engine;
 
+import org.jspecify.annotations.Nullable;
+import java.util.TreeMap;
+import io.minidote.execution.ReissueDraft;
+import io.minidote.execution.Parts;
+import io.minidote.transaction.ReissuedDots;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -9,19 +14,12 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Evictor;
 import io.minidote.engine.write.Writer;
-import io.minidote.execution.ReissuedDots;
-import io.minidote.execution.Surroundings;
-import io.minidote.execution.TransactionBuilder;
 import io.minidote.membership.RemovalDecision;
-import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.SealedAnswer;
-import io.minidote.transaction.Effect;
 import io.minidote.transaction.Transaction;
-import java.util.Collections;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeSet;
 
 /// Reissues updates of earlier replicas of this node, unless the cluster has them: from the earlier
@@ -34,13 +32,11 @@ final class ReissueHandler {
     private final ReplicaContext context;
     private final Writer writer;
     private final Evictor evictor;
-    private final ReissuedDots reissuedDots;
 
     ReissueHandler(ReplicaContext context, Writer writer, Evictor evictor) {
         this.evictor = evictor;
         this.context = context;
         this.writer = writer;
-        reissuedDots = new ReissuedDots(context.self);
     }
 
     void reissue(Input.Reissue request) {
@@ -58,7 +54,7 @@ final class ReissueHandler {
             context.reply(
                     request.id(), new Response.Loading("an earlier replica is being forgotten"));
         } else {
-            reissue(request.id(), update, original, update.dots() > Frame.MAX_DOTS);
+            reissue(request, update.dots() > Frame.MAX_DOTS);
         }
     }
 
@@ -76,66 +72,75 @@ final class ReissueHandler {
 
     /// If the client has meanwhile repeated the request at another replica, the transaction has no
     /// effects: they are there, and it only records that nothing of the update is missing.
-    private void reissue(CallId id, Tagged<Transaction> update, Dot original, boolean inParts) {
+    private void reissue(Input.Reissue request, boolean inParts) {
         if (inParts && !writer.parts.arePossible()) {
-            context.reply(id, new Response.Loading(writer.notYet()));
+            context.reply(request.id(), new Response.Loading(writer.notYet()));
             return;
         }
-        var first = context.nextDot();
-        var then = time(update);
-        var builder =
-                new TransactionBuilder(
+        writer.endShared();
+        var update = request.update();
+        var first = context.nextDot().plus(inParts ? Parts.DOTS : 0);
+        var seen = context.delivered().with(context.self, first.counter() - 1);
+        var isElsewhere = isAnswered(update);
+        var draft =
+                new ReissueDraft(
                         context.state,
-                        new Surroundings(context.watches::touched),
-                        null,
-                        new Stamp(first, first, context.delivered(), then),
-                        then,
-                        HybridTime.ZERO);
-        if (inParts) {
-            builder.parts().begin();
-        }
-        var once = update.payload().once();
-        var elsewhere =
-                once.flatMap(each ->
-                                context.state
-                                        .answers()
-                                        .find(each.request(), SealedAnswer.user(each.answer())))
-                        .isPresent();
-        SortedMap<Integer, String> refused =
-                elsewhere ? Collections.emptySortedMap() : reissuedDots.reissue(update, builder);
-        if (!refused.isEmpty()) {
-            context.reply(id, new Response.NotReissued(refused));
+                        isElsewhere ? update.with(update.payload().only(_ -> false)) : update,
+                        request.dots(),
+                        new Stamp(first, first, seen, time(update)),
+                        context.time.expiry());
+        var refusal = refusal(request, draft);
+        if (refusal != null) {
+            context.reply(request.id(), refusal);
             return;
         }
-        var effects = builder.end();
-        if (!writer.mayWrite(effects)) {
-            context.reply(id, new Response.Loading(writer.notYet()));
-            return;
-        }
-        if (!evictor.admitsReissued(builder)) {
-            context.reply(id, evictor.refusal());
-            return;
-        }
+        var original = ReissuedDots.original(update);
         var reissued =
                 new Transaction.Reissued(
                         original.replica(),
                         original.counter(),
-                        then,
-                        effects,
-                        elsewhere ? Optional.empty() : once);
-        var refusal =
+                        time(update),
+                        draft.effects(),
+                        isElsewhere ? Optional.empty() : update.payload().once());
+        refusal =
                 inParts
-                        ? writer.parts.issue(reissued, builder.start().seen())
-                        : writer.issue(reissued, Effect.dots(effects)).orElse(null);
+                        ? writer.parts.issue(reissued, update.dots(), seen)
+                        : writer.issue(reissued, update.dots()).orElse(null);
         if (refusal instanceof Response.Refused && !inParts && writer.parts.arePossible()) {
-            reissue(id, update, original, true); // it is too long for a frame
+            reissue(request, true); // it is too long for a frame
         } else if (refusal != null) {
-            context.reply(id, refusal);
+            context.reply(request.id(), refusal);
         } else {
-            reissuedDots.add(first, new Dot(context.self, context.delivered().get(context.self)));
-            writer.replyUpdated(id, effects.size());
+            var last = first.plus(update.dots() - 1L);
+            writer.replyUpdated(request.id(), new ReissuedDots.Span(original, last, update.dots()));
             evictor.afterPeers();
         }
+    }
+
+    private boolean isAnswered(Tagged<Transaction> update) {
+        return update.payload()
+                .once()
+                .flatMap(once ->
+                        context.state
+                                .answers()
+                                .find(once.request(), SealedAnswer.user(once.answer())))
+                .isPresent();
+    }
+
+    /// Notes are stored before their update is reissued: after a crash nothing could tell them.
+    private @Nullable Response refusal(Input.Reissue request, ReissueDraft draft) {
+        if (!draft.refusals().isEmpty()) {
+            return new Response.NotReissued(draft.refusals(), true);
+        }
+        if (!writer.mayWrite(draft.effects())) {
+            return new Response.Loading(writer.notYet());
+        }
+        if (!evictor.admitsReissued(draft.effects(), draft.growth())) {
+            return evictor.refusal();
+        }
+        var notes = new TreeMap<>(draft.notes());
+        notes.keySet().removeAll(request.noted());
+        return notes.isEmpty() ? null : new Response.NotReissued(notes, false);
     }
 
     private static HybridTime time(Tagged<Transaction> update) {

@@ -2,6 +2,9 @@ package io.minidote.replica;
 
 import io.minidote.broadcast.Stability;
 import java.util.NavigableMap;
+import java.util.TreeSet;
+import java.util.SortedSet;
+import io.minidote.transaction.ReissuedDots;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
@@ -233,14 +236,23 @@ public sealed interface Input {
     record Hashed(HashJob.Result result) implements Input {}
 
     /// Reissues an update of a forgotten predecessor that did not arrive in time. A repeated
-    /// request changes nothing.
+    /// request changes nothing. The result of [Response.Updated] is the [ReissuedDots.Span] of the
+    /// new transaction, if there is one.
     ///
     /// @param since the forgotten replicas between that one and this one: they may have reissued it
-    record Reissue(CallId id, Tagged<Transaction> update, List<ReplicaId> since)
+    /// @param dots has all earlier reissues of this node
+    /// @param noted the positions of the effects whose notes the caller has stored
+    record Reissue(
+            CallId id,
+            Tagged<Transaction> update,
+            List<ReplicaId> since,
+            ReissuedDots dots,
+            SortedSet<Integer> noted)
             implements Request {
 
         public Reissue {
             since = List.copyOf(since);
+            noted = new TreeSet<>(noted);
         }
     }
 

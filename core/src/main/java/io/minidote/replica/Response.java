@@ -1,15 +1,12 @@
 package io.minidote.replica;
 
-import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.state.View;
-import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,21 +54,14 @@ public sealed interface Response {
     /// stopped.
     record Left() implements Response {}
 
-    /// Some effects of an update must not be reissued. Nothing has changed; the other effects can
-    /// be requested alone.
+    /// An update is not reissued, and nothing has changed. The caller has to list `why` first.
     ///
-    /// @param why the reasons by the effect's position in the request, from 0
-    record NotReissued(SortedMap<Integer, String> why) implements Response {
+    /// @param why texts by the effect's position in the request, from 0
+    /// @param isFinal whether the update must not be reissued. Otherwise the texts are notes on
+    ///   conflicts, and the caller repeats the request with them
+    record NotReissued(SortedMap<Integer, String> why, boolean isFinal) implements Response {
         public NotReissued {
             why = Collections.unmodifiableSortedMap(new TreeMap<>(why));
-        }
-
-        /// The update without these effects.
-        public Tagged<Transaction> rest(Tagged<Transaction> asked) {
-            var effects = asked.payload().effects();
-            var refused = new HashSet<Integer>(); // never iterated
-            why.keySet().forEach(place -> refused.add(effects.get(place).offset()));
-            return asked.with(asked.payload().only(effect -> !refused.contains(effect.offset())));
         }
     }
 

@@ -311,11 +311,20 @@ class BoundedCounterTest extends CrdtContract<BoundedCounter, Operation, Effect>
     @Test
     void onlyIncrementsAreReissued() {
         var counter = granted(BoundedCounter.EMPTY, new Dot(A, 1), 2);
-        assertThat(counter.again(new Effect.Grant(2, true), _ -> true, HybridTime.ZERO))
-                .isEqualTo(Prepared.as(new Operation.Increment(2)));
-        assertThat(counter.again(new Effect.Spend(2L, true, List.of()), _ -> true, HybridTime.ZERO))
+        assertThat(
+                        counter.again(
+                                new Effect.Grant(2, true),
+                                Originals.of(_ -> true, HybridTime.ZERO)))
+                .isEqualTo(Prepared.as(new Effect.Grant(2, true)));
+        assertThat(
+                        counter.again(
+                                new Effect.Spend(2L, true, List.of()),
+                                Originals.of(_ -> true, HybridTime.ZERO)))
                 .isInstanceOf(Prepared.Refused.class);
-        assertThat(counter.again(new Effect.Move(A, B, 2L, true, true), _ -> true, HybridTime.ZERO))
+        assertThat(
+                        counter.again(
+                                new Effect.Move(A, B, 2L, true, true),
+                                Originals.of(_ -> true, HybridTime.ZERO)))
                 .isInstanceOf(Prepared.Refused.class);
     }
 

@@ -156,9 +156,10 @@ class FieldAssignmentsTest {
     @Test
     void itIsReissuedUnlessANewerValueStands() {
         var map = RecursiveResetMap.EMPTY.apply(effect(), stamp(1));
-        assertThat(map.again(effect(), _ -> false, new HybridTime(9))).isEqualTo(Prepared.as(TWO));
-        assertThat(map.again(effect(), _ -> false, new HybridTime(1)))
-                .isInstanceOf(Prepared.Refused.class);
+        assertThat(map.again(effect(), Originals.of(_ -> false, new HybridTime(9))))
+                .isEqualTo(Prepared.as(effect()));
+        assertThat(map.again(effect(), Originals.of(_ -> false, new HybridTime(1))))
+                .isEqualTo(Prepared.nothing());
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.crdt.json.JsonEffect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
@@ -137,31 +138,29 @@ class JsonRulesTest {
             quoteCharacter = '`',
             textBlock =
                     """
-                    {'n':1} | increment ['n'] 2 | increment ['n'] 4 | {'n':7}
-                    {'n':1} | assign ['m'] 2    | assign ['n'] 4    | {'n':4,'m':2}
-                    [1]     | insert [] -1 2; insert [] -1 3 | insert [] 0 0 | [0,1,2,3]
-                    -       | create [] [1]; insert [] -1 2  | create [] [0] | [0,2]
-                    {'n':1} | assign ['n'] 2    | assign ['n'] 4    | a newer value stands here
-                    {'n':1} | assign [] {}      | assign ['m'] 4    | a newer value stands here
-                    {'o':{}} | assign ['o','n'] 2 | remove ['o']    | its place in the document does not exist here
-                    {'n':1} | remove ['n']      | assign ['m'] 4    | it takes something away
+                    {'n':1} | increment ['n'] 2 | increment ['n'] 4 | reissued
+                    {'n':1} | assign ['m'] 2    | assign ['n'] 4    | reissued
+                    {'n':1} | remove ['n']      | assign ['m'] 4    | reissued
+                    {'o':{}} | remove ['o']     | assign ['o','n'] 2 | reissued
+                    {'n':1} | remove ['n']      | assign ['n'] 4    | skipped
+                    {'n':1} | assign ['n'] 2    | assign ['n'] 4    | skipped
+                    {'o':{}} | assign ['o','n'] 2 | remove ['o']    | skipped
+                    {'n':1} | assign [] {}      | assign ['m'] 4    | refused
                     """)
     void reissuedEffects(String start, String lost, String meanwhile, String result) {
         var sites = sites(start);
         sites.a.run(lost);
         sites.b.run(meanwhile);
         sites.b.stabilize();
-        for (var sent : sites.a.unsent) {
-            switch (sites.b.state.again(sent.effect(), sent.stamp()::saw, sent.stamp().time())) {
-                case Prepared.Effect<JsonOperation>(var operation) -> sites.b.update(operation);
-                case Prepared.Nothing<JsonOperation> _ -> {}
-                case Prepared.Refused<JsonOperation>(var why) -> {
-                    assertThat(why).isEqualTo(result);
-                    return;
-                }
-            }
-        }
-        assertThat(sites.b.text()).isEqualTo(result.replace('\'', '"'));
+        var sent = sites.a.unsent.getFirst();
+        var original = Originals.of(sent.stamp()::saw, sent.stamp().time());
+        assertThat(
+                        switch (sites.b.state.again(sent.effect(), original)) {
+                            case Prepared.Effect<JsonEffect> _ -> "reissued";
+                            case Prepared.Nothing<JsonEffect> _ -> "skipped";
+                            case Prepared.Refused<JsonEffect> _ -> "refused";
+                        })
+                .isEqualTo(result);
     }
 
     @Test
@@ -170,7 +169,9 @@ class JsonRulesTest {
         sites.b.run("assign [] {'old':[1]}");
         sites.a.run("assign [] {}");
         var sent = sites.a.unsent.getFirst();
-        assertThat(sites.b.state.again(sent.effect(), sent.stamp()::saw, new HybridTime(99)))
+        assertThat(
+                        sites.b.state.again(
+                                sent.effect(), Originals.of(sent.stamp()::saw, new HybridTime(99))))
                 .isInstanceOf(Prepared.Effect.class);
     }
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// One document at two replicas. A later operation has a later time.
-final class JsonSites {
+public final class JsonSites {
 
     record Sent(JsonEffect effect, Stamp stamp) {
         int bytes() {
@@ -76,7 +76,7 @@ final class JsonSites {
     int level = Content.EXTENDED;
 
     /// An operation by name, with spaces between its arguments. An apostrophe stands for a quote.
-    static JsonOperation operation(String words) {
+    public static JsonOperation operation(String words) {
         var all = Stream.of(words.replace('\'', '"').split(" ")).map(Bytes::of).toList();
         var parsed =
                 PlaceSyntax.ALL.stream()

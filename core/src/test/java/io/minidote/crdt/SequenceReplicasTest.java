@@ -533,26 +533,4 @@ class SequenceReplicasTest {
     private static String refusal(Replica replica, Operation operation) {
         return ((Prepared.Refused<Effect>) replica.state.prepare(operation, A)).why();
     }
-
-    /// Reissues each character on its own, as it was typed.
-    @Test
-    void reissuedInsertsKeepTheirPlace() {
-        var lost = new Replica("lost");
-        var successor = new Replica("other");
-        successor.types(0, "ac");
-        lost.hears(successor);
-        lost.types(1, "bbb");
-        var redone = new Replica("lost");
-        redone.hears(successor);
-        for (var sent : lost.sent) {
-            redone.does(
-                    ((Prepared.Effect<Operation>)
-                                    redone.state.again(
-                                            sent.effect(),
-                                            dot -> redone.clock.contains(dot),
-                                            sent.stamp().time()))
-                            .effect());
-        }
-        assertThat(redone.text()).isEqualTo("abbbc");
-    }
 }

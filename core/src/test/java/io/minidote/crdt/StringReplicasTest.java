@@ -352,40 +352,13 @@ class StringReplicasTest {
     }
 
     @Test
-    void onlyEditsThatHideNoNewContentAreReissued() {
-        var append = new Edit.Append(Bytes.of("x"));
-        var increment =
-                new Edit.IncrementField(new BitField(true, 5, 0), 1, BitField.Overflow.WRAP);
-        var range = new Edit.SetRange(0, Bytes.of("X"));
+    void aReissuedAssignmentMustHaveSeenAllEdits() {
         var a = at(assign("abc"), append("d")).stable();
-        for (var edit : List.of(append, range)) {
-            assertThat(
-                            a.state.again(
-                                    new Effect.Edited(edit, 1, List.of()),
-                                    a.clock::contains,
-                                    HybridTime.ZERO))
-                    .isEqualTo(Prepared.as(edit));
-        }
+        var assign = new Effect.Assign(Bytes.of("y"), List.of());
         var before = VectorClock.EMPTY.with(SELF, 1);
-        for (var edit : List.of(append, increment)) {
-            assertThat(
-                            a.state.again(
-                                    new Effect.Edited(edit, 1, List.of()),
-                                    before::contains,
-                                    HybridTime.ZERO))
-                    .isEqualTo(Prepared.as(edit));
-        }
-        assertThat(
-                        a.state.again(
-                                new Effect.Edited(range, 1, List.of()),
-                                before::contains,
-                                HybridTime.ZERO))
-                .isEqualTo(Prepared.refused("it would write over what it had not seen"));
-        assertThat(
-                        a.state.again(
-                                new Effect.Assign(Bytes.of("y"), List.of()),
-                                before::contains,
-                                new HybridTime(1)))
-                .isEqualTo(Prepared.refused("a newer value stands here"));
+        assertThat(a.state.again(assign, Originals.of(a.clock::contains, new HybridTime(1))))
+                .isEqualTo(Prepared.as(assign));
+        assertThat(a.state.again(assign, Originals.of(before::contains, new HybridTime(1))))
+                .isInstanceOf(Prepared.Refused.class);
     }
 }

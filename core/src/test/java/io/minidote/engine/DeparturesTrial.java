@@ -183,7 +183,7 @@ final class DeparturesTrial {
                     .containsKey(old.id());
             var cut = machine.view.membership().retired().get(old.id()).at();
             for (var update : unshared(old, cut)) {
-                assertThat(machine.ask(id -> new Input.Reissue(id, update, List.of())))
+                assertThat(new Successor(machine).reissue(update))
                         .as("seed %d: %s", seed, story)
                         .isInstanceOf(Response.Updated.class);
             }

@@ -20,8 +20,6 @@ import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Transaction;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -79,21 +77,12 @@ class ForcedSidesTest extends RemovalScenario {
             if (each.payload().effects().isEmpty()) {
                 continue;
             }
-            var answer = back.ask(id -> new Input.Reissue(id, each, List.of()));
-            if (answer instanceof Response.NotReissued refusal) {
-                assertThat(refusal.why())
-                        .containsOnlyKeys(2)
-                        .containsValue("it takes something away");
-                var rest = refusal.rest(each);
-                answer = back.ask(id -> new Input.Reissue(id, rest, List.of()));
-            }
-            assertThat(answer).isInstanceOf(Response.Updated.class);
-            assertThat(back.ask(id -> new Input.Reissue(id, each, List.of())))
-                    .isInstanceOf(Response.Updated.class);
+            assertThat(new Successor(back).reissue(each)).isInstanceOf(Response.Updated.class);
+            assertThat(new Successor(back).reissue(each)).isInstanceOf(Response.Updated.class);
         }
         assertGoesOnWithout(cluster, C);
         assertThat(a.value(COUNTER)).isEqualTo(111L);
-        assertThat(a.value(SET)).hasToString("[gone, of a, of c]");
+        assertThat(a.value(SET)).hasToString("[of a, of c]");
     }
 
     /// b never received c's updates, and continues without c, whose successor reissues them there.
@@ -104,8 +93,7 @@ class ForcedSidesTest extends RemovalScenario {
         var last = comeTogether(cluster);
         var back = cluster.machine("c");
         for (var each : last) {
-            assertThat(back.ask(id -> new Input.Reissue(id, each, List.of())))
-                    .isInstanceOf(Response.Updated.class);
+            assertThat(new Successor(back).reissue(each)).isInstanceOf(Response.Updated.class);
         }
         cluster.settle();
         assertThat(back.value(COUNTER)).isEqualTo(11L);
@@ -123,15 +111,12 @@ class ForcedSidesTest extends RemovalScenario {
         cluster.settle();
         var again = comeBack(cluster, "c", 34);
         cluster.cut("b", "c");
-        again.forEach(
-                each -> cluster.machine("c").ask(id -> new Input.Reissue(id, each, List.of())));
+        again.forEach(each -> new Successor(cluster.machine("c")).reissue(each));
         assertThat(cluster.machine("c").value(COUNTER)).isEqualTo(1L);
         var last = comeTogether(cluster);
-        last.forEach(
-                each -> cluster.machine("c").ask(id -> new Input.Reissue(id, each, List.of())));
+        last.forEach(each -> new Successor(cluster.machine("c")).reissue(each));
         cluster.settle();
-        last.forEach(
-                each -> cluster.machine("c").ask(id -> new Input.Reissue(id, each, List.of())));
+        last.forEach(each -> new Successor(cluster.machine("c")).reissue(each));
         cluster.settle();
         assertThat(cluster.machine("c").value(COUNTER)).isEqualTo(11L);
     }
@@ -148,8 +133,7 @@ class ForcedSidesTest extends RemovalScenario {
         cluster.settle();
         var unshared = comeBack(cluster, "c", 33);
         cluster.cut("b", "c");
-        unshared.forEach(
-                each -> cluster.machine("c").ask(id -> new Input.Reissue(id, each, List.of())));
+        unshared.forEach(each -> new Successor(cluster.machine("c")).reissue(each));
         assertThat(cluster.machine("c").value(COUNTER)).isEqualTo(1L);
         return cluster;
     }
@@ -197,8 +181,7 @@ class ForcedSidesTest extends RemovalScenario {
     void whatIsDoneAgainIsKnownByTheRequestThatItAnswered() {
         var cluster = Cluster.running("a", "b", "c");
         var unshared = orderedAtTheForgotten(cluster);
-        unshared.forEach(
-                each -> cluster.machine("c").ask(id -> new Input.Reissue(id, each, List.of())));
+        unshared.forEach(each -> new Successor(cluster.machine("c")).reissue(each));
         cluster.settle();
         for (var machine : cluster.machines.values()) {
             assertThat(order(machine, "again"))
@@ -219,9 +202,7 @@ class ForcedSidesTest extends RemovalScenario {
         cluster.settle();
         for (var times = 0; times < 2; times++) {
             unshared.forEach(each ->
-                    assertThat(
-                                    cluster.machine("c")
-                                            .ask(id -> new Input.Reissue(id, each, List.of())))
+                    assertThat(new Successor(cluster.machine("c")).reissue(each))
                             .isInstanceOf(Response.Updated.class));
         }
         assertGoesOnWithout(cluster, C);
@@ -246,12 +227,10 @@ class ForcedSidesTest extends RemovalScenario {
                         VectorClock.EMPTY,
                         unshared.getFirst().time(),
                         unshared.getFirst().payload());
-        assertThat(back.ask(id -> new Input.Reissue(id, again, List.of())))
-                .isInstanceOf(Response.Loading.class);
+        assertThat(new Successor(back).reissue(again)).isInstanceOf(Response.Loading.class);
         cluster.settle();
         assertThat(membership(back).retired()).containsKey(unknown);
-        assertThat(back.ask(id -> new Input.Reissue(id, again, List.of())))
-                .isInstanceOf(Response.Updated.class);
+        assertThat(new Successor(back).reissue(again)).isInstanceOf(Response.Updated.class);
     }
 
     /// The successor of c reissues its updates, and only a hears of it. Then it is forgotten as
@@ -269,8 +248,7 @@ class ForcedSidesTest extends RemovalScenario {
         cluster.settle();
         var between = new ReplicaId("c", 33);
         var unshared = comeBack(cluster, "c", between.incarnation());
-        unshared.forEach(
-                each -> cluster.machine("c").ask(id -> new Input.Reissue(id, each, List.of())));
+        unshared.forEach(each -> new Successor(cluster.machine("c")).reissue(each));
         assertThat(a.value(COUNTER)).isEqualTo(1L);
         cluster.isolate("c");
         cluster.wipe("c", 99);
@@ -279,13 +257,13 @@ class ForcedSidesTest extends RemovalScenario {
         var back = cluster.machine("c");
         assertThat(membership(back).contains(between)).isFalse();
         for (var each : unshared) {
-            assertThat(back.ask(id -> new Input.Reissue(id, each, List.of(between))))
+            assertThat(new Successor(back).reissue(each, between))
                     .isInstanceOf(Response.Loading.class);
         }
         cluster.cut.clear();
         assertGoesOnWithout(cluster, C, between);
         for (var each : unshared) {
-            assertThat(back.ask(id -> new Input.Reissue(id, each, List.of(between))))
+            assertThat(new Successor(back).reissue(each, between))
                     .isInstanceOf(Response.Updated.class);
         }
         cluster.settle();
@@ -406,15 +384,12 @@ class ForcedSidesTest extends RemovalScenario {
         cluster.settle();
         var unshared = comeBack(cluster, "c", 33);
         var back = cluster.machine("c");
-        var first = unshared.get(0);
-        var refusal =
-                new Response.NotReissued(new TreeMap<>(Map.of(0, "a newer value stands here")));
-        assertThat(back.ask(id -> new Input.Reissue(id, first, List.of()))).isEqualTo(refusal);
-        var rest = refusal.rest(first);
-        assertThat(back.ask(id -> new Input.Reissue(id, rest, List.of())))
-                .isInstanceOf(Response.Updated.class);
-        assertThat(back.ask(id -> new Input.Reissue(id, unshared.get(1), List.of())))
-                .isInstanceOf(Response.Updated.class);
+        var successor = new Successor(back);
+        unshared.forEach(successor::reissue);
+        assertThat(successor.listed).isEmpty();
+        assertThat(successor.notes)
+                .extracting(Successor.Note::text)
+                .containsExactly("it has lost against a concurrent assignment");
         cluster.settle();
         assertThat(a.value(REGISTER)).isEqualTo(Bytes.of("new"));
         assertThat(a.value(VALUES)).isEqualTo(List.of(Bytes.of("third")));

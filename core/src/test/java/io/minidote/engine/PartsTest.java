@@ -15,7 +15,6 @@ import io.minidote.execution.PointInTimeReplay;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Change;
-import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.state.Digest;
@@ -218,16 +217,14 @@ class PartsTest {
         cluster.settle();
         var whole = RemovalScenario.unshared(a, 0).getLast();
 
-        var removal =
-                (Response.NotReissued) successor.ask(id -> new Input.Reissue(id, whole, List.of()));
         for (var i = 0; i < 2; i++) {
-            assertThat(successor.ask(id -> new Input.Reissue(id, removal.rest(whole), List.of())))
+            assertThat(new Successor(successor).reissue(whole))
                     .isInstanceOf(Response.Updated.class);
         }
         successor.restart();
         cluster.settle();
 
-        assertThat(removal.why()).hasSize(1);
+        assertThat(b.view.read(FROM.map()).exists()).isFalse();
         assertThat(b.view.read(TO.map()).value())
                 .hasSize(FIELDS)
                 .isEqualTo(a.view.read(TO.map()).value());

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.transaction.ReissuedDots;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -326,7 +327,18 @@ class StrongRulesTest extends StrongScenario {
                         VectorClock.EMPTY,
                         a.view.time(),
                         write);
-        assertEquals("NotReissued", ask(a, id -> new Input.Reissue(id, update, List.of())).get());
+        assertEquals(
+                "NotReissued",
+                ask(
+                                a,
+                                id ->
+                                        new Input.Reissue(
+                                                id,
+                                                update,
+                                                List.of(),
+                                                new ReissuedDots(),
+                                                new TreeSet<>()))
+                        .get());
     }
 
     @Test

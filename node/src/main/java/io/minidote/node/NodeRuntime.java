@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.storage.OperationLog;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.broadcast.Envelope;
@@ -157,6 +158,10 @@ final class NodeRuntime implements AutoCloseable {
 
     boolean awaitsShards() {
         return shard.isPresent() && !shard.get().isConfirmed();
+    }
+
+    OperationLog log() {
+        return loop.log();
     }
 
     View view() {

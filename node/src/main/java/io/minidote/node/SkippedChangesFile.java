@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import java.util.TreeMap;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
@@ -23,12 +24,13 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.regex.Pattern;
 
-/// The file that lists for the operator which changes of a forgotten replica its successor has not
-/// reissued. It gets its final name when it is complete: while that name is missing, work is left.
-/// If the successor is forgotten too, the next replica continues the same file.
+/// The file that lists for the operator which transactions of a forgotten replica its successor has
+/// not reissued, and notes the conflicts of the others. It gets its final name when it is complete:
+/// while that name is missing, work is left. If the successor is forgotten too, the next replica
+/// continues the same file.
 ///
-/// A change is on disk here before the rest of its update and the updates after it are reissued.
-/// After a crash, the cluster could not tell it from one that was reissued before.
+/// An entry is on disk before anything more is reissued. After a crash, the cluster's data could
+/// not tell a listed transaction from a reissued one.
 final class SkippedChangesFile implements Closeable {
 
     static final String FILE = "done-again.txt";
@@ -38,7 +40,12 @@ final class SkippedChangesFile implements Closeable {
     private static final String END = "\n\n";
 
     private static final String INDENT = "    ";
-    private static final Pattern CHANGE = Pattern.compile(INDENT + "(\\S+):(\\d{1,18}) ");
+
+    /// Precedes the dot of a change that is reissued with a note.
+    private static final String NOTED = "noted ";
+
+    private static final Pattern CHANGE =
+            Pattern.compile(INDENT + "((?:" + NOTED + ")?\\S+):(\\d{1,18}) ");
 
     /// An entry prints changes up to this many bytes together, and all [#SHORT] ones.
     private static final int MOST_PRINTED = 1 << 20;
@@ -46,7 +53,7 @@ final class SkippedChangesFile implements Closeable {
     /// Also the part of a line that is read again.
     private static final int SHORT = 1 << 10;
 
-    /// Neighbouring dots of a replica.
+    /// Neighbouring dots of a replica. Its name begins with [#NOTED] for the dots of notes.
     private record Block(String replica, long number) {
         static final int DOTS = 1 << 10;
     }
@@ -117,20 +124,50 @@ final class SkippedChangesFile implements Closeable {
 
     /// Whether the change of this name was put aside before.
     boolean have(Dot change) {
+        return have("", change);
+    }
+
+    private boolean have(String prefix, Dot change) {
         var block =
-                changes.get(new Block(change.replica().toString(), change.counter() / Block.DOTS));
+                changes.get(new Block(prefix + change.replica(), change.counter() / Block.DOTS));
         return block != null && block.get((int) (change.counter() % Block.DOTS));
     }
 
-    /// @param why of each change that must not be reissued, by its place among the effects
-    void putAside(Tagged<Transaction> update, SortedMap<Integer, String> why) throws IOException {
+    /// Lists all changes of an update.
+    ///
+    /// @param why the reasons of some, by their places among the effects
+    void putAside(Tagged<Transaction> update, Map<Integer, String> why) throws IOException {
+        var all = new TreeMap<Integer, String>();
+        for (var place = 0; place < update.payload().effects().size(); place++) {
+            all.put(place, why.getOrDefault(place, "it belongs to the same transaction"));
+        }
+        write(update, " was not repeated:", "", all);
+    }
+
+    /// Adds the notes on changes of an update that is reissued, unless they were there before.
+    void note(Tagged<Transaction> update, SortedMap<Integer, String> notes) throws IOException {
+        var effects = update.payload().effects();
+        var news = new TreeMap<>(notes);
+        news.keySet()
+                .removeIf(place -> have(NOTED, update.first().plus(effects.get(place).offset())));
+        if (!news.isEmpty()) {
+            write(update, " was repeated, with conflicts:", NOTED, news);
+        }
+    }
+
+    private void write(
+            Tagged<Transaction> update,
+            String outcome,
+            String prefix,
+            SortedMap<Integer, String> why)
+            throws IOException {
         var effects = update.payload().effects();
         var words = new StringBuilder();
         words.append(update.first());
         if (update.time().packed() > 0) {
             words.append(" of ").append(update.time().instant());
         }
-        words.append(", %d of what it did:".formatted(why.size()));
+        words.append(outcome);
         why.forEach((place, reason) -> {
             var effect = effects.get(place);
             var bytes = bytes(effect);
@@ -145,6 +182,7 @@ final class SkippedChangesFile implements Closeable {
                                     reason);
             words.append('\n')
                     .append(INDENT)
+                    .append(prefix)
                     .append(update.first().plus(effect.offset()))
                     .append(' ')
                     .append(line.replace("\n", "\\n"));

@@ -2,28 +2,27 @@ package io.minidote.node;
 
 import io.minidote.clock.Dot;
 import io.minidote.runtime.ArchivedWrites;
-import java.util.stream.IntStream;
-import java.util.TreeMap;
+import io.minidote.membership.Folds;
+import java.util.concurrent.ArrayBlockingQueue;
+import io.minidote.replica.CallId;
+import java.util.function.Function;
+import java.util.TreeSet;
+import java.util.Map;
+import io.minidote.transaction.ReissuedDots;
+import io.minidote.storage.ArchivedLog;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.CommonPast;
 import static io.minidote.runtime.NodeLog.LOG;
 
-import io.minidote.base.Decoded;
-import io.minidote.broadcast.Frame;
-import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
-import io.minidote.codec.FrameCodec;
-import io.minidote.execution.Parts;
 import io.minidote.membership.Upgrade;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.node.report.ReissueProgress;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.runtime.Divergence;
-import io.minidote.storage.Disk;
 import io.minidote.storage.NodeStorage;
-import io.minidote.storage.OperationLog;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
@@ -34,17 +33,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /// Reissues the updates of a forgotten replica that no other replica has.
 ///
 /// A forgotten node continues as a new replica, and archives the data of the old one. When the
 /// forgetting is complete and the new replica is a member, this class reads the old log and
-/// reissues each update after the cut, in order. Changes that must not be reissued are listed in a
-/// file beside the old data ([SkippedChangesFile]). After a crash the work begins again: the
-/// cluster's data shows what was reissued, and the file what was not.
+/// reissues each update after the cut, in order. Those that can't be reissued are listed in a file
+/// beside the old data ([SkippedChangesFile]). After a crash the work begins again: the cluster's
+/// data shows what was reissued, and the file what was not.
 ///
 /// A node that is forgotten again reissues the updates of all archived logs, the oldest first:
 /// updates that had reached its previous side in time may be missing on the side it has joined now.
@@ -65,9 +62,6 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
     private final BlockingQueue<ReplicaId> waiting = new LinkedBlockingQueue<>();
 
     private volatile List<ReissueProgress> progress = List.of();
-
-    /// The length of the current frame.
-    private long frameBytes;
 
     private long nextWarning = System.nanoTime();
 
@@ -136,7 +130,7 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
     }
 
     private void reissueArchived(ReplicaId of) throws IOException, InterruptedException {
-        var log = storage.logAside(of);
+        var log = archive(of);
         if (log.isEmpty()) {
             return;
         }
@@ -157,8 +151,14 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         }
     }
 
+    private Optional<ArchivedLog> archive(ReplicaId of) {
+        // A folder without snapshots stands for theirs if an operator has deleted it.
+        return storage.logAside(of)
+                .map(log -> new ArchivedLog(log, storage.snapshotsAside(of).orElse(log)));
+    }
+
     /// Reissues the updates of one archived log. Begins again if the node starts over meanwhile.
-    private ReissueProgress reissueLog(Disk log, ReplicaId of, SkippedChangesFile notes)
+    private ReissueProgress reissueLog(ArchivedLog log, ReplicaId of, SkippedChangesFile notes)
             throws IOException, InterruptedException {
         while (true) {
             try {
@@ -174,22 +174,18 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
     }
 
     private ReissueProgress reissueOrigin(
-            Disk log, ReplicaId origin, SkippedChangesFile notes, ReissueProgress before)
+            ArchivedLog log, ReplicaId origin, SkippedChangesFile notes, ReissueProgress before)
             throws IOException, InterruptedException {
         var by = storage.replica();
         var retired = awaitCut(origin);
-        var divergence =
-                storage.setAside().contains(origin)
-                        ? Divergence.read(storage.notesOn(origin), origin, next(origin))
-                        : Optional.<Divergence>empty();
+        var divergence = divergence(origin);
         var common =
                 divergence.isEmpty()
                         ? new CommonPast.Bounds(retired, retired)
                         : commonPast(log, divergence.get());
         var cut = common.certain();
         var reading = new Reading(by, common, divergence.map(it -> it.after(cut)), notes, before);
-        // From the beginning: a transaction builds on the one before it.
-        var from = OperationLog.salvage(log, origin, 1, reading::next);
+        var from = log.read(origin, reading::next);
         if (from <= cut + 1) {
             return reading.last;
         }
@@ -198,26 +194,55 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         return reading.last.withPruned(from - 1 - cut);
     }
 
-    /// Proves from the data which events of a copy the cluster has.
-    private CommonPast.Bounds commonPast(Disk log, Divergence divergence) throws IOException {
-        var of = divergence.of();
-        var past = new CommonPast(of);
-        var _ =
-                OperationLog.salvage(
-                        log, of, 1, frame -> past.add(value(FrameCodec.readAlone(frame), frame)));
-        var view = replica.view();
-        return past.bounds(
-                divergence.common(),
-                RunHistory.read(view.read(RunHistory.key(of)).value()),
-                view.membership());
+    private Optional<Divergence> divergence(ReplicaId origin) throws IOException {
+        return storage.setAside().contains(origin)
+                ? Divergence.read(storage.notesOn(origin), origin, next(origin))
+                : Optional.empty();
     }
 
-    private static Tagged<Transaction> value(Decoded<Tagged<Transaction>> decoded, Frame frame) {
-        if (decoded instanceof Decoded.Value<Tagged<Transaction>>(var tagged)) {
-            return tagged;
+    /// Reads the reissues so far from the logs of all successors.
+    private ReissuedDots reissuedDots() throws IOException {
+        var dots = new ReissuedDots();
+        var inUse = new ArrayList<>(storage.earlier());
+        inUse.add(storage.replica());
+        var archived = storage.setAside();
+        for (var each : archived) {
+            divergence(each).ifPresent(point -> dots.copied(point.of(), point.copy()));
+            var log = archive(each);
+            if (log.isPresent() && !each.equals(archived.getFirst())) {
+                for (var successor : origins(each)) {
+                    log.get().addReissues(successor, dots);
+                }
+            }
+            inUse.subList(0, inUse.indexOf(each) + 1).clear();
         }
-        throw new UncheckedIOException(
-                new IOException("an archived log has %s: %s".formatted(frame.first(), decoded)));
+        var name = storage.replica().name();
+        if (replica.view().membership().reissued().keySet().stream()
+                .anyMatch(of -> of.name().equals(name))) {
+            for (var successor : inUse) {
+                ArchivedLog.addReissues(replica.log(), successor, dots);
+            }
+        }
+        return dots;
+    }
+
+    /// Proves from the data which events of a copy the cluster has.
+    private CommonPast.Bounds commonPast(ArchivedLog log, Divergence divergence)
+            throws IOException {
+        var of = divergence.of();
+        var past = new CommonPast(of);
+        var _ = log.read(of, (archived, _) -> past.add(archived));
+        var view = replica.view();
+        var bounds =
+                past.bounds(
+                        divergence.common(),
+                        RunHistory.read(view.read(RunHistory.key(of)).value()),
+                        view.membership(),
+                        Folds.of(view.read(Folds.KEY)));
+        // After a crash the runs may be gone. An earlier reissue shows that the proof was found.
+        return view.membership().reissued().containsKey(divergence.copy())
+                ? new CommonPast.Bounds(bounds.certain(), bounds.certain())
+                : bounds;
     }
 
     /// The replicas whose updates are in the archive of `of`: itself, and earlier replicas that
@@ -265,24 +290,28 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         }
     }
 
-    /// The replica that reissued updates was forgotten, too. Some of them may be beyond its cut, so
-    /// its successor begins again.
+    /// The replica that reissued updates was forgotten, too, or has read its data again. Some of
+    /// them may be missing, so the work begins again.
     private static final class StartedOver extends RuntimeException {
 
-        StartedOver(ReplicaId by) {
-            super(by + " was forgotten as well");
+        StartedOver(String why) {
+            super(why);
         }
     }
 
-    /// Reads an archived log.
+    /// Reissues the updates of one origin.
     private final class Reading {
 
         private final ReplicaId by;
         private final CommonPast.Bounds common;
         private final Optional<Divergence> divergence;
         private final SkippedChangesFile notes;
-        private final Parts.Collector collector = new Parts.Collector();
-        private Head head = Head.START;
+        private final ReissuedDots dots = reissuedDots();
+
+        /// The replicas whose updates are in an archive.
+        private final List<ReplicaId> archived =
+                storage.setAside().stream().flatMap(each -> origins(each).stream()).toList();
+
         private ReissueProgress last;
 
         /// @param by the replica that reissues its updates
@@ -291,7 +320,8 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                 CommonPast.Bounds common,
                 Optional<Divergence> divergence,
                 SkippedChangesFile notes,
-                ReissueProgress before) {
+                ReissueProgress before)
+                throws IOException {
             this.by = by;
             this.common = common;
             this.divergence = divergence;
@@ -299,40 +329,21 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
             last = before;
         }
 
-        void next(Frame frame) {
-            frameBytes = frame.bytes().length();
-            var whole = collector.next(decode(frame));
-            if (frame.first().counter() > common.certain()
-                    && whole.payload() instanceof Transaction.Assembled(var parts)
-                    && parts > 0) {
-                skipIncomplete(frame);
-            }
-            if (frame.first().counter() > common.certain()) {
-                Sections.split(whole).forEach(this::next);
-            }
-        }
-
-        private void next(Tagged<Transaction> section) {
-            var update =
-                    section.with(
-                            section.payload()
-                                    .only(effect -> !Upgrade.isAnnouncement(effect.key())));
-            var changes = update.payload().effects().size();
-            if (changes == 0) {
+        /// A reissue is passed over if its original is in an archive, which was read before.
+        void next(Tagged<Transaction> whole, int frameBytes) {
+            if (whole.first().counter() <= common.certain()
+                    || whole.payload() instanceof Transaction.Reissued reissue
+                            && archived.contains(dots.nameInEffects(reissue.of()))) {
                 return;
             }
             try {
-                var named = divergence.map(point -> point.renamed(update)).orElse(update);
-                var reissued = 0;
-                if (update.first().counter() > common.possible()) {
-                    reissued = reissue(by, named, notes);
-                } else if (!notes.have(
-                        named.first().plus(named.payload().effects().getFirst().offset()))) {
-                    var why = new TreeMap<Integer, String>();
-                    IntStream.range(0, changes).forEach(place -> why.put(place, UNDECIDED));
-                    notes.putAside(named, why);
+                if (whole.payload() instanceof Transaction.Assembled(var parts) && parts > 0) {
+                    notes.incomplete(whole.first());
+                    last = last.with(0, whole.dots());
                 }
-                last = last.with(reissued, changes - reissued);
+                for (var section : Sections.split(whole)) {
+                    nextSection(section, frameBytes);
+                }
                 show(last);
             } catch (InterruptedException stopped) {
                 throw new UncheckedIOException(new InterruptedIOException(stopped.getMessage()));
@@ -341,82 +352,79 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
             }
         }
 
-        private void skipIncomplete(Frame frame) {
-            try {
-                notes.incomplete(frame.first());
-            } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
-            }
-            last = last.with(0, frame.dots());
-            show(last);
+        /// Earlier releases have listed single changes, so the rest of an update may be open.
+        private void nextSection(Tagged<Transaction> section, int frameBytes)
+                throws IOException, InterruptedException {
+            var named = divergence.map(point -> point.renamed(section)).orElse(section);
+            var changes = named.payload().only(effect -> !Upgrade.isAnnouncement(effect.key()));
+            var update =
+                    named.with(
+                            changes.only(
+                                    effect -> !notes.have(named.first().plus(effect.offset()))));
+            var open = update.payload().effects().size();
+            var reissued = open > 0 && reissue(update, frameBytes) ? open : 0;
+            last = last.with(reissued, changes.effects().size() - reissued);
         }
 
-        /// Decodes a frame. If the frame before it was pruned, the transaction has neither clocks
-        /// nor a time.
-        private Tagged<Transaction> decode(Frame frame) {
-            var decoded =
-                    frame.first().counter() == head.counter() + 1
-                            ? FrameCodec.read(frame, head)
-                            : FrameCodec.readAlone(frame);
-            var tagged = value(decoded, frame);
-            head = tagged.time().packed() > 0 ? Head.of(tagged) : head;
-            return tagged;
-        }
-    }
-
-    /// Reissues the changes of an update for which that is possible, and writes the others into the
-    /// file.
-    ///
-    /// @return how many changes were reissued
-    private int reissue(ReplicaId by, Tagged<Transaction> update, SkippedChangesFile notes)
-            throws IOException, InterruptedException {
-        var open =
-                update.payload().only(effect -> !notes.have(update.first().plus(effect.offset())));
-        var rest = update.with(open);
-        while (!rest.payload().effects().isEmpty()
-                && ask(by, rest) instanceof Response.NotReissued refusal) {
-            notes.putAside(rest, refusal.why());
-            rest = refusal.rest(rest);
-        }
-        return rest.payload().effects().size();
-    }
-
-    /// Repeats the request until the update is reissued, or refused in part.
-    ///
-    /// A node that starts over reissues nothing before it is a member, so requests from before it
-    /// became another replica are not carried out by that one.
-    private Response ask(ReplicaId by, Tagged<Transaction> update) throws InterruptedException {
-        while (true) {
-            if (!storage.replica().equals(by)) {
-                throw new StartedOver(by);
+        /// Returns whether the update is reissued. Otherwise it is listed.
+        private boolean reissue(Tagged<Transaction> update, int frameBytes)
+                throws IOException, InterruptedException {
+            if (update.first().counter() <= common.possible()) {
+                notes.putAside(update, Map.of(0, UNDECIDED));
+                return false;
             }
-            if (frameBytes >= MemoryGuard.LARGE
-                    && !memory.announce(frameBytes, System.nanoTime())) {
-                awaitMemory(update);
-                continue;
-            }
-            if (memory.isPaused()) {
-                Thread.sleep(LOOK_AGAIN);
-                continue;
-            }
-            var answer = new CompletableFuture<Response>();
-            replica.ask(
-                    answer::complete,
-                    id -> new Input.Reissue(id, update, since(update.last().replica())));
-            try {
-                switch (answer.get()) {
-                    case Response.Updated done -> {
-                        return done;
+            var noted = new TreeSet<Integer>();
+            var since = since(update.last().replica());
+            while (true) {
+                switch (ask(
+                        update,
+                        frameBytes,
+                        id -> new Input.Reissue(id, update, since, dots, noted))) {
+                    case Response.Updated(_, var result) -> {
+                        if (result instanceof ReissuedDots.Span span) {
+                            dots.add(span);
+                        }
+                        return true;
                     }
-                    case Response.NotReissued refused -> {
-                        return refused;
+                    case Response.NotReissued(var why, var isFinal) when isFinal -> {
+                        notes.putAside(update, why);
+                        return false;
+                    }
+                    case Response.NotReissued(var why, _) -> {
+                        notes.note(update, why);
+                        noted.addAll(why.keySet());
                     }
                     case Response.OutOfMemory _ -> awaitMemory(update);
-                    case Response.Stopped _ -> throw new InterruptedException();
+                    case Response.Stopped(var why) -> {
+                        Thread.sleep(LOOK_AGAIN);
+                        throw new StartedOver(why);
+                    }
                     default -> Thread.sleep(LOOK_AGAIN); // not now: it is loading, busy or full
                 }
-            } catch (ExecutionException impossible) {
-                throw new IllegalStateException(impossible);
+            }
+        }
+
+        /// Sends a request when there is memory for it.
+        ///
+        /// A node that starts over reissues nothing before it is a member, so requests from before
+        /// it became another replica are not carried out by that one.
+        private Response ask(
+                Tagged<Transaction> update, int frameBytes, Function<CallId, Input.Request> request)
+                throws InterruptedException {
+            while (true) {
+                if (!storage.replica().equals(by)) {
+                    throw new StartedOver(by + " was forgotten as well");
+                }
+                if (frameBytes >= MemoryGuard.LARGE
+                        && !memory.announce(frameBytes, System.nanoTime())) {
+                    awaitMemory(update);
+                } else if (memory.isPaused()) {
+                    Thread.sleep(LOOK_AGAIN);
+                } else {
+                    var answer = new ArrayBlockingQueue<Response>(1);
+                    replica.ask(answer::add, request);
+                    return answer.take();
+                }
             }
         }
     }

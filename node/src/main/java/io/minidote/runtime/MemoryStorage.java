@@ -14,7 +14,7 @@ import java.util.SequencedMap;
 /// A node's data in the memory of this process.
 public final class MemoryStorage implements NodeStorage {
 
-    private record Aside(Disk log, Disk notes) {}
+    private record Aside(Disk log, Disk snapshots, Disk notes) {}
 
     private final SequencedMap<ReplicaId, Aside> aside = new LinkedHashMap<>();
     private final List<ReplicaId> earlier = new ArrayList<>();
@@ -39,7 +39,7 @@ public final class MemoryStorage implements NodeStorage {
 
     @Override
     public void setAside(long incarnation) {
-        aside.put(replica, new Aside(log, new MemoryDisk("aside")));
+        aside.put(replica, new Aside(log, snapshots, new MemoryDisk("aside")));
         log = new MemoryDisk("log");
         snapshots = new MemoryDisk("snapshots");
         renew(incarnation);
@@ -58,6 +58,11 @@ public final class MemoryStorage implements NodeStorage {
     @Override
     public Optional<Disk> logAside(ReplicaId earlier) {
         return Optional.ofNullable(aside.get(earlier)).map(Aside::log);
+    }
+
+    @Override
+    public Optional<Disk> snapshotsAside(ReplicaId earlier) {
+        return Optional.ofNullable(aside.get(earlier)).map(Aside::snapshots);
     }
 
     @Override

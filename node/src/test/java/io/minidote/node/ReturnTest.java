@@ -1,5 +1,8 @@
 package io.minidote.node;
 
+import java.time.Duration;
+import io.minidote.crdt.StringValue;
+import io.minidote.crdt.Key;
 import static io.minidote.node.Nodes.LONG;
 import static io.minidote.node.Nodes.SET;
 import static io.minidote.node.Nodes.added;
@@ -55,18 +58,15 @@ class ReturnTest {
             await().atMost(LONG)
                     .untilAsserted(() ->
                             assertThat(elements(nodes.get("a")))
-                                    .containsExactly("from c 1", "from c 2", "milk"));
+                                    .containsExactly("from c 1", "from c 2"));
             await().atMost(LONG)
                     .untilAsserted(() ->
                             assertThat(setAside(again))
                                     .isEqualTo(
-                                            "[{\"of\":\"%s\",\"done_again\":2,\"put_aside\":1,\"pruned\":0,\"finished\":true}]"
+                                            "[{\"of\":\"%s\",\"done_again\":3,\"put_aside\":0,\"pruned\":0,\"finished\":true}]"
                                                     .formatted(before)));
             assertThat(notes(nodes, before))
-                    .contains(
-                            "milk",
-                            "it takes something away",
-                            "2 changes were replayed, 1 are listed for you, and 0");
+                    .contains("3 changes were replayed, 0 are listed for you, and 0");
         }
     }
 
@@ -84,7 +84,7 @@ class ReturnTest {
             await().atMost(LONG)
                     .untilAsserted(() ->
                             assertThat(elements(nodes.get("a")))
-                                    .containsExactly("from c 1", "from c 2", "milk"));
+                                    .containsExactly("from c 1", "from c 2"));
             assertThat(again.storage().setAside()).containsExactly(new ReplicaId("c", 7));
         }
     }
@@ -112,46 +112,81 @@ class ReturnTest {
                                     progress ->
                                             progress.stream().allMatch(ReissueProgress::finished));
             assertThat(finished) // none if it was finished before
-                    .isSubsetOf(new ReissueProgress(before, 2, 1, 0, true));
+                    .isSubsetOf(new ReissueProgress(before, 3, 0, 0, true));
             Nodes.awaitServing(again);
             added(again, "new from c");
             await().atMost(LONG).until(() -> elements(nodes.get("b")).contains("new from c"));
-            assertThat(doneAgain(again)).isEqualTo(2);
+            assertThat(doneAgain(again)).isEqualTo(3);
         }
     }
 
+    /// The log of c is pruned, so the clocks and times of its updates need its snapshot.
     @Test
-    void ofATransactionOnlyWhatTakesSomethingAwayIsPutAside() throws IOException {
-        try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
-            added(nodes.get("a"), "milk");
-            await().atMost(LONG).until(() -> elements(nodes.get("c")).contains("milk"));
-            var before = nodes.get("c").storage().replica();
+    void aTransactionIsRepeatedOrListedWholeAndALoserIsNoted() throws IOException {
+        var visits = new Key<>(SET.bucket(), Bytes.of("visits"), StringValue.TYPE);
+        var owner = new Key<>(SET.bucket(), Bytes.of("owner"), StringValue.TYPE);
+        var ballast = new Key<>(SET.bucket(), Bytes.of("ballast"), StringValue.TYPE);
+        var visit = new Change<>(visits, new StringValue.Operation.Increment(1));
+        try (var nodes =
+                new Nodes(folder, "a", "b", "c")
+                        .with(Setting.SNAPSHOT_LOG_BYTES, 1L << 20)
+                        .with(Setting.LOG_RETENTION_BYTES, 1L << 20)
+                        .openAll()) {
+            var a = nodes.get("a");
+            var c = nodes.get("c");
+            var before = c.storage().replica();
+            for (var i = 0; i < 5000 && c.loop().log().wholeFrom(before) == 1; i++) {
+                var clock =
+                        ((Response.Updated)
+                                        Nodes.update(
+                                                c,
+                                                VectorClock.EMPTY,
+                                                assign(ballast, "x".repeat(200_000))))
+                                .clock();
+                Nodes.update(a, clock, visit);
+            }
+            Nodes.update(a, c.view().clock(), Nodes.add("milk"), Nodes.add("tea"), visit);
+            await().atMost(LONG).until(() -> elements(c).contains("milk"));
             cutOff(nodes);
+            Nodes.update(a, VectorClock.EMPTY, visit, assign(owner, "older"));
+            await().atMost(LONG)
+                    .pollDelay(Duration.ofMillis(50))
+                    .until(() -> a.view().read(owner).exists());
             Nodes.update(
-                    nodes.get("c"),
+                    c, VectorClock.EMPTY, Nodes.add("listed"), remove("milk"), assign(visits, "0"));
+            Nodes.update(
+                    c,
                     VectorClock.EMPTY,
-                    Nodes.add("before"),
-                    remove("milk"),
-                    Nodes.add("after"));
+                    Nodes.add("coffee"),
+                    remove("tea"),
+                    assign(owner, "newer"));
             forget(nodes);
-            for (var i = 0; i < 3; i++) {
+            for (var i = 0; i < 2; i++) {
                 nodes.open("c");
                 nodes.close("c");
             }
             var again = nodes.open("c");
+
             await().atMost(LONG)
-                    .untilAsserted(() ->
-                            assertThat(again.started().reissuer.progress())
-                                    .contains(new ReissueProgress(before, 2, 1, 0, true)));
+                    .untilAsserted(() -> assertThat(elements(a)).containsExactly("coffee", "milk"));
             await().atMost(LONG)
-                    .untilAsserted(() ->
-                            assertThat(elements(nodes.get("a")))
-                                    .containsExactly("after", "before", "milk"));
+                    .until(() ->
+                            again.started().reissuer.progress().stream()
+                                    .allMatch(ReissueProgress::finished));
+            assertThat(a.view().read(owner).value()).isEqualTo(Bytes.of("newer"));
             assertThat(notes(nodes, before))
+                    .containsOnlyOnce("was not repeated:")
                     .containsOnlyOnce("milk")
-                    .contains("\n    %s:2 ".formatted(before))
-                    .doesNotContain("before,", "after");
+                    .containsOnlyOnce("it would also remove changes that it had not seen")
+                    .containsOnlyOnce("it has replaced the concurrent value 'older'")
+                    .contains("3 changes were replayed, 3 are listed for you, and 0")
+                    .doesNotContain("coffee");
         }
+    }
+
+    private static Change<?, ?, ?> assign(
+            Key<StringValue, StringValue.Operation, StringValue.Effect> key, String value) {
+        return new Change<>(key, new StringValue.Operation.Assign(Bytes.of(value)));
     }
 
     /// b has c's updates, continues without it, and admits its successor, so that nothing is lost

@@ -27,7 +27,7 @@ public interface NodeStorage extends Closeable {
     List<ReplicaId> setAside();
 
     /// Why this node should not found a cluster. An empty cluster would get the archived updates of
-    /// this node, but neither its removals nor the updates of other nodes.
+    /// this node, but not the updates and removals of other nodes.
     ///
     /// @param log the open log. Unlike the published view, it shows the data before the first turn
     default Optional<String> objectionToFounding(OperationLog log) {

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// A value for which the newest assignment wins, and increments that add to every assignment whose
@@ -201,12 +200,6 @@ public record Adjusted<V extends Weighed>(
     public Number sum() {
         var newest = DotFun.newest(assigned);
         return newest.isEmpty() ? totals.sum() : totals.sum(newest.get().value().bases());
-    }
-
-    /// Whether an assignment at `time`, whose issuer had seen the dots that `saw` accepts, would
-    /// lose against another one here.
-    public boolean hasNewer(Predicate<Dot> saw, HybridTime time) {
-        return DotFun.hasNewer(assigned.without(saw), time);
     }
 
     @Override

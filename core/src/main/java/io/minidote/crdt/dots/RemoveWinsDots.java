@@ -47,6 +47,30 @@ public record RemoveWinsDots(DotSet adds, DotSet removes) implements Weighed {
         return new RemoveWinsDots(adds.without(saw), removes.without(saw));
     }
 
+    /// Whether an add of a forgotten replica is to be reissued: see `Crdt.again`.
+    public boolean takesAdd(Original original) {
+        if (!original.sawAll(removes)) {
+            original.note("it has lost against a concurrent remove");
+            return false;
+        }
+        return !there() || original.sawAll(adds);
+    }
+
+    /// A reissued remove also silences the unseen adds, which a later add would have revived.
+    public void noteRemove(Original original) {
+        if (!original.sawAll(adds)) {
+            original.note("it has removed a concurrent add");
+        }
+    }
+
+    /// Whether a reset of a forgotten replica had seen all dots.
+    public boolean isResetBy(Original original) {
+        if (without(original::saw).there() && !there()) {
+            original.note("a concurrent add stays removed");
+        }
+        return original.sawAll(adds) && original.sawAll(removes);
+    }
+
     public RemoveWinsDots merge(VectorClock mine, RemoveWinsDots other, VectorClock theirs) {
         return new RemoveWinsDots(
                 adds.merge(mine, other.adds, theirs), removes.merge(mine, other.removes, theirs));

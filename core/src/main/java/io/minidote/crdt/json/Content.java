@@ -1,5 +1,6 @@
 package io.minidote.crdt.json;
 
+import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.base.Fingerprint;
@@ -21,7 +22,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// The entries of one document. A small packable document is one text with notes; any other is a
@@ -131,11 +131,11 @@ public final class Content implements Weighed {
         return new Preparation(this, self, level).effect(operation, shortening);
     }
 
-    /// The part of a forgotten replica's effect that is to be repeated.
+    /// The effect that reissues one of a forgotten replica; empty if none is needed.
     ///
-    /// @throws Preparation.Refusal with the reason why it must not be repeated
-    public Optional<JsonEffect> again(JsonEffect effect, Predicate<Dot> saw, HybridTime time) {
-        var changes = new Reissue(node(), saw.or(TOP::equals), time.packed()).changes(effect);
+    /// @throws Preparation.Refusal with the reason why it can't be reissued
+    public Optional<JsonEffect> again(JsonEffect effect, Original original) {
+        var changes = new Reissue(node(), original).changes(effect);
         return changes.isEmpty() ? Optional.empty() : Optional.of(new JsonEffect(changes));
     }
 

@@ -1,6 +1,5 @@
 package io.minidote.crdt.json;
 
-import io.minidote.base.Bytes;
 import io.minidote.base.NullCheck;
 import io.minidote.json.Arithmetic;
 import io.minidote.json.JsonPlace;
@@ -71,7 +70,4 @@ public sealed interface JsonOperation {
         /// @throws Preparation.Refusal if the operation does not fit the document
         JsonOperation on(@Nullable JsonValue root);
     }
-
-    /// Repeats the encoded effect of a forgotten replica.
-    record Repeat(Bytes effect) implements JsonOperation {}
 }

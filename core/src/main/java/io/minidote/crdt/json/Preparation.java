@@ -1,9 +1,6 @@
 package io.minidote.crdt.json;
 
-import io.minidote.base.Bytes;
-import io.minidote.base.Decoded;
 import io.minidote.base.Excerpt;
-import io.minidote.clock.CausalReader;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.json.JsonEffect.Change;
 import io.minidote.json.Arithmetic;
@@ -100,7 +97,6 @@ public final class Preparation {
             case JsonOperation.Trim(var place, var from, var to) -> trim(find(place), from, to);
             case JsonOperation.All(var operations) -> addAll(operations);
             case JsonOperation.Derived derived -> add(derived.on(content.root()));
-            case JsonOperation.Repeat(var effect) -> repeat(effect);
         }
     }
 
@@ -343,21 +339,6 @@ public final class Preparation {
             changes.add(
                     new JsonEffect.RemoveRange(
                             path, array.children.key(from), array.children.key(to - 1), dot));
-        }
-    }
-
-    /// An edit gets a new rank, because others may have been folded since.
-    private void repeat(Bytes encoded) {
-        if (!(Decoded.of(new CausalReader(encoded), JsonEffect::read)
-                instanceof Decoded.Value<JsonEffect>(var effect))) {
-            throw new Refusal("the bytes to repeat are no effect of a document");
-        }
-        for (var change : effect.changes()) {
-            var node = Reissue.shownAt(root(), change.path());
-            changes.add(
-                    change instanceof JsonEffect.Edited(var path, _, var edit)
-                            ? new JsonEffect.Edited(path, node == null ? 1 : node.nextRank(), edit)
-                            : change);
         }
     }
 }

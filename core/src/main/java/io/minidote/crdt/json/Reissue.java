@@ -1,21 +1,124 @@
 package io.minidote.crdt.json;
 
-import io.minidote.clock.Dot;
+import io.minidote.base.Bytes;
+import io.minidote.base.Excerpt;
+import io.minidote.crdt.dots.Original;
+import io.minidote.crdt.dots.Rivals;
 import io.minidote.crdt.json.JsonEffect.Change;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Predicate;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses the changes of a forgotten replica that may be repeated. A repeated change has seen the
-/// whole document, so it must not replace a value that the original had not seen.
+/// Chooses the changes that reissue the effect of a forgotten replica.
 ///
-/// @param saw accepts the dots that the original had seen
-/// @param time of the original, packed
-record Reissue(JsonNode root, Predicate<Dot> saw, long time) {
+/// A reissued change has seen the whole document. Where the original had not, both are tried. The
+/// change is skipped if the original leaves the value as it is, and reissued if both give the same
+/// value.
+///
+/// A reissued element needs a key with its new dot. That key extends the original key, which no
+/// element has. So all elements have the order that they would have after a healed partition.
+final class Reissue {
+
+    private static final String GONE = "its place in the document was removed or replaced";
+
+    private final Original original;
+    private final Seen seen;
+    private final List<Change> reissued = new ArrayList<>();
+
+    /// The document with the changes so far.
+    private JsonNode root;
+
+    Reissue(JsonNode root, Original original) {
+        this.root = root;
+        this.original = original;
+        seen = new Seen(original::saw, _ -> true);
+    }
+
+    /// @throws Preparation.Refusal if one of them can't be reissued
+    List<Change> changes(JsonEffect effect) {
+        effect.changes().forEach(this::judge);
+        return reissued;
+    }
+
+    private void judge(Change change) {
+        var path = change.path().stream().map(this::current).toList();
+        var node = shownAt(root, path);
+        if (change instanceof JsonEffect.Assign(_, var value, var isWeak, var position)) {
+            assign(new JsonEffect.Assign(path, value, isWeak, position), node);
+        } else if (node == null) {
+            if (!path.isEmpty()) {
+                original.note(GONE);
+            }
+        } else {
+            judge(change, path, node);
+        }
+    }
+
+    private void judge(Change change, List<PathStep> path, JsonNode node) {
+        switch (change) {
+            case JsonEffect.Remove _ -> replace(new JsonEffect.Remove(path), node);
+            case JsonEffect.Clear _ -> replace(new JsonEffect.Clear(path), node);
+            case JsonEffect.Edited(_, _, var edit) ->
+                    add(new JsonEffect.Edited(path, node.nextRank(), edit));
+            case JsonEffect.RemoveRange(_, var first, var last, var array) ->
+                    removeRange(
+                            new JsonEffect.RemoveRange(
+                                    path,
+                                    current(first),
+                                    current(last),
+                                    original.past().current(array)),
+                            node);
+            case JsonEffect.Insert(_, var gap, var values) when node.value().isArray() ->
+                    add(new JsonEffect.Insert(path, behind(gap.key(original.dot(), 0)), values));
+            default -> original.note(GONE);
+        }
+    }
+
+    private void add(Change change) {
+        reissued.add(change);
+        root = apply(change, Seen.ALL);
+    }
+
+    private JsonNode apply(Change change, Seen by) {
+        return new Application(original.stamp().dot(), original.time().packed(), by)
+                .apply(root, change);
+    }
+
+    // --- names
+
+    private PathStep current(PathStep step) {
+        return step instanceof PathStep.Element(var key, var dot)
+                ? new PathStep.Element(current(key), original.past().current(dot))
+                : step;
+    }
+
+    private OrderKey current(OrderKey key) {
+        if (key.isLiteral()) {
+            return key;
+        }
+        var dot = original.past().current(key.dot(Content.TOP));
+        if (dot.equals(key.dot(Content.TOP))) {
+            return key;
+        }
+        var parent = key.parent;
+        var wasReissued =
+                parent != null
+                        && !parent.isLiteral()
+                        && original.past().current(parent.dot(Content.TOP)).equals(dot);
+        return (parent != null && wasReissued ? current(parent) : behind(key).key(dot, 0))
+                .plus(key.offset);
+    }
+
+    /// The gap for the elements of the original insert that has a key.
+    private Gap behind(OrderKey key) {
+        var parent = key.parent == null ? null : current(key.parent);
+        return new Gap(
+                new OrderKey(parent, key.side, key.slot, key.replica, key.counter, 0), 1, 0, 1);
+    }
 
     /// The node that shows a value at a path; null if there is none.
-    static @Nullable JsonNode shownAt(JsonNode root, List<PathStep> path) {
+    private static @Nullable JsonNode shownAt(JsonNode root, List<PathStep> path) {
         var node = root.shown == null ? null : root;
         for (var step : path) {
             var spot = node == null ? null : node.find(step);
@@ -24,59 +127,100 @@ record Reissue(JsonNode root, Predicate<Dot> saw, long time) {
         return node;
     }
 
-    /// @throws Preparation.Refusal if one of them must not be repeated
-    List<Change> changes(JsonEffect effect) {
-        var repeated = new ArrayList<Change>();
-        var state = root;
-        for (var change : effect.changes()) {
-            if (JsonEffect.removes(change)) {
-                throw new Preparation.Refusal("it takes something away");
-            }
-            if (isNeeded(state, change)) {
-                repeated.add(change);
-                state = new Application(Content.TOP, time, Seen.ALL).apply(state, change);
-            }
-        }
-        return repeated;
-    }
+    // --- assignments and removals
 
-    private boolean isNeeded(JsonNode state, Change change) {
-        var path = change.path();
-        var node = shownAt(state, path);
+    private void assign(JsonEffect.Assign assign, @Nullable JsonNode node) {
+        var path = assign.path();
         if (node == null) {
-            var parent = path.isEmpty() ? null : shownAt(state, path.subList(0, path.size() - 1));
-            var isNewMember =
-                    parent != null
+            var parent = path.isEmpty() ? null : shownAt(root, path.subList(0, path.size() - 1));
+            if (path.isEmpty()
+                    || parent != null
                             && parent.value().isObject()
-                            && path.getLast() instanceof PathStep.Member;
-            if (change instanceof JsonEffect.Assign && (path.isEmpty() || isNewMember)) {
-                return true;
+                            && path.getLast() instanceof PathStep.Member) {
+                add(assign);
+            } else {
+                original.note(GONE);
             }
-            throw new Preparation.Refusal("its place in the document does not exist here");
+        } else if (assign.isWeak() && !sawAll(node)) {
+            original.note("the value was also created concurrently, and that one stays");
+        } else if (node.values.stream().anyMatch(this::isUndatedRival)) {
+            original.note("a concurrent assignment stays, because its time is no longer known");
+        } else {
+            if (hasFoldedEdits(node)) {
+                original.note(
+                        "it has replaced %s, which may have had concurrent edits"
+                                .formatted(excerpt(node)));
+            }
+            replace(assign, node);
         }
-        if (change instanceof JsonEffect.Assign assign) {
-            if (assign.isWeak()) {
-                return false;
-            }
-            if (!mayReplace(node)) {
-                throw new Preparation.Refusal("a newer value stands here");
-            }
-        }
-        return true;
     }
 
-    /// Whether each entry there was seen, or belongs to an assignment that would have lost.
-    private boolean mayReplace(JsonNode node) {
-        Predicate<Dot> isOlder =
-                dot ->
-                        saw.test(dot)
-                                || node.values.stream()
-                                        .anyMatch(value -> value.dot().equals(dot) && loses(value));
-        return new Removal(new Seen(isOlder, _ -> true)).values(node, false, null).isEmpty();
+    private boolean isUndatedRival(Assigned value) {
+        return value.strength() == Assigned.Strength.DIRECT
+                && value.time() == Assigned.NO_TIME
+                && !original.saw(value.dot());
     }
 
-    private boolean loses(Assigned value) {
-        return value.strength() != Assigned.Strength.DIRECT
-                || value.time() != Assigned.NO_TIME && value.time() < time;
+    /// Stable edits leave no dots.
+    private static boolean hasFoldedEdits(JsonNode node) {
+        return node.value().folded() > 0
+                || node.children.leaves().stream()
+                        .flatMap(leaf -> Children.nodes(leaf, node.value().dot()).stream())
+                        .anyMatch(Reissue::hasFoldedEdits);
+    }
+
+    private boolean sawAll(JsonNode node) {
+        return new Removal(seen).values(node, false, null).isEmpty();
+    }
+
+    /// Judges a change that drops the entries of a node.
+    private void replace(Change change, JsonNode node) {
+        if (sawAll(node)) {
+            add(change);
+            return;
+        }
+        var healed = text(apply(change, seen), change.path());
+        if (Objects.equals(healed, text(root, change.path()))) {
+            if (change instanceof JsonEffect.Assign) {
+                Rivals.noteLoss(original);
+            }
+        } else if (Objects.equals(healed, text(apply(change, Seen.ALL), change.path()))) {
+            original.note(
+                    "it has replaced %s, which had concurrent changes".formatted(excerpt(node)));
+            add(change);
+        } else {
+            throw new Preparation.Refusal(Rivals.UNSEEN);
+        }
+    }
+
+    private void removeRange(JsonEffect.RemoveRange range, JsonNode array) {
+        if (!array.value().isArray()) {
+            return;
+        }
+        var path = range.path();
+        if (Objects.equals(text(apply(range, seen), path), text(apply(range, Seen.ALL), path))) {
+            add(range);
+            return;
+        }
+        for (var i = 0; i < array.children.count(); i++) {
+            var child = array.children.at(i, array.value().dot()).node();
+            var key = child.firstKey();
+            if (range.first().compareTo(key) <= 0
+                    && key.compareTo(range.last()) <= 0
+                    && (!key.isLiteral() || array.value().dot().equals(range.array()))) {
+                var inner = new ArrayList<>(path);
+                inner.add(child.step);
+                replace(new JsonEffect.Remove(inner), child);
+            }
+        }
+    }
+
+    private static @Nullable Bytes text(JsonNode root, List<PathStep> path) {
+        var node = shownAt(root, path);
+        return node == null ? null : new NodeValue(node).text();
+    }
+
+    private static String excerpt(JsonNode node) {
+        return Excerpt.of(new NodeValue(node).text().text());
     }
 }

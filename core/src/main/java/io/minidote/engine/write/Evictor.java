@@ -137,28 +137,32 @@ public final class Evictor {
 
     /// Whether there is memory for a request, if need be by an eviction after it.
     public boolean admits(TransactionBuilder request, long growth) {
+        return admits(request.effects(), growth, request.mayUseMargin(), request.mayEvict());
+    }
+
+    private boolean admits(
+            List<Effect<?, ?, ?>> effects, long growth, boolean mayUseMargin, boolean mayEvict) {
         if (eviction.isLogFull() && !isEvicting) {
-            return request.effects().stream().allMatch(Evictor::drains);
+            return effects.stream().allMatch(Evictor::drains);
         }
         var after = weight() + growth;
         return growth <= 0
                 || after <= limit()
-                || request.mayUseMargin()
+                || mayUseMargin
                         && !eviction.isOn()
                         && after <= limit() + MemoryLimit.loadMargin(limit(), memory.reserve())
                 || isEvicting
                 || canEvict()
-                        && request.mayEvict()
+                        && mayEvict
                         && growth <= limit()
                         && (growth <= memory.reserve() + MARGIN
                                 || after - limit() <= victims.mostWeight())
-                || memory.fits(after) && request.effects().stream().allMatch(Evictor::drains);
+                || memory.fits(after) && effects.stream().allMatch(Evictor::drains);
     }
 
     /// A reissued update was acknowledged before, so it may use the reserve like that of a peer.
-    public boolean admitsReissued(TransactionBuilder update) {
-        var growth = update.growth();
-        return admits(update, growth)
+    public boolean admitsReissued(List<Effect<?, ?, ?>> effects, long growth) {
+        return admits(effects, growth, false, true)
                 || (!eviction.isProcessFull() && memory.fits(weight() + growth));
     }
 

@@ -71,18 +71,20 @@ public final class PartsWriter {
     @Nullable Response install(TransactionBuilder request, Optional<RequestRecord> once) {
         return write(
                 new Transaction.Changes(request.effects(), once, request.announced()),
+                Effect.dots(request.effects()),
                 request.start().seen(),
                 request.start().time(),
                 (whole, own) -> shared.addAssembled(request, whole, own));
     }
 
     /// The same for a transaction that no client has requested.
-    public @Nullable Response issue(Transaction transaction, VectorClock seen) {
-        return write(transaction, seen, context.time.next(), writer::deliver);
+    public @Nullable Response issue(Transaction transaction, int dots, VectorClock seen) {
+        return write(transaction, dots, seen, context.time.next(), writer::deliver);
     }
 
     private @Nullable Response write(
             Transaction changes,
+            int dots,
             VectorClock seen,
             HybridTime time,
             BiConsumer<Tagged<Transaction>, OwnFrame> apply) {
@@ -106,9 +108,7 @@ public final class PartsWriter {
             log(Parts.store(context.self, i, part), i < count - 1 ? 1 : Parts.DOTS - i, time);
         }
         var _ = Parts.take(context.state, context.self);
-        var whole =
-                context.broadcast.tag(
-                        context.self, Effect.dots(changes.effects()), seen, time, changes);
+        var whole = context.broadcast.tag(context.self, dots, seen, time, changes);
         apply.accept(whole, writer.encode(whole.with(new Transaction.Assembled(count))));
         context.outbox.restoreRoom(room);
         return null;

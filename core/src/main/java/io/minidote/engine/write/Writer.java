@@ -499,7 +499,7 @@ public final class Writer {
             return NEEDS_PARTS;
         }
         var removes = builder.removes();
-        // If this replica is forgotten, a section with a removal can't be reissued.
+        // If this replica is forgotten, a removal may be listed, and with it its whole section.
         var isApart = removes && !shared.hasSections() && !context.state.isAlone();
         var most = limit.mostBytes(removes || isOfMove);
         var length =

@@ -1,17 +1,20 @@
 package io.minidote.sim;
 
-import io.minidote.base.Decoded;
-import io.minidote.broadcast.Frame;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.HashSet;
+import java.util.Set;
+import io.minidote.clock.Dot;
+import io.minidote.transaction.ReissuedDots;
+import io.minidote.storage.ArchivedLog;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
-import io.minidote.codec.FrameCodec;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.disk.SimulatedDisk;
-import io.minidote.storage.OperationLog;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
@@ -22,7 +25,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The disk of a forgotten replica. Its successor reissues the updates after the cut, one by one,
-/// and lists the changes that must not be reissued.
+/// and lists those that must not be reissued.
 final class ArchivedDisk {
 
     private final ReplicaId replica;
@@ -36,6 +39,12 @@ final class ArchivedDisk {
     /// The successor that reissues its updates. Those reissued by an earlier successor may have
     /// been cut off with it, so each starts from the data that exists now.
     private Optional<ReplicaId> by = Optional.empty();
+
+    /// The last dots of the listed updates. Like the file of a node, they outlast a successor.
+    private final Set<Dot> listed = new HashSet<>();
+
+    /// The reissues so far. They are read from the logs again if an answer was lost.
+    private Optional<ReissuedDots> dots = Optional.empty();
 
     private boolean asking;
 
@@ -68,6 +77,7 @@ final class ArchivedDisk {
         }
         if (!by.equals(Optional.of(node.self()))) {
             by = Optional.of(node.self());
+            dots = Optional.empty();
             left = Optional.empty();
         }
         var membership = node.published().membership();
@@ -75,7 +85,7 @@ final class ArchivedDisk {
             left = Optional.of(read(membership.retired().get(replica).at()));
         }
         if (left.isPresent() && !isDone()) {
-            ask(left.get());
+            ask(left.get(), new TreeSet<>());
         } else if (left.isEmpty() && !membership.isForgotten(replica)) {
             forget();
         }
@@ -110,11 +120,15 @@ final class ArchivedDisk {
         var unshared = new ArrayDeque<Tagged<Transaction>>();
         try {
             disk.restart();
-            OperationLog.salvage(
-                    disk,
-                    replica,
-                    cut + 1,
-                    frame -> unshared.addAll(Sections.split(decode(frame))));
+            var _ =
+                    new ArchivedLog(disk, disk)
+                            .read(
+                                    replica,
+                                    (whole, _) -> {
+                                        if (whole.first().counter() > cut) {
+                                            unshared.addAll(Sections.split(whole));
+                                        }
+                                    });
         } catch (IOException failed) {
             throw new PromiseBroken(
                     "P10 identity",
@@ -126,32 +140,37 @@ final class ArchivedDisk {
             node.run().tally.add(Count.PRUNED_BEFORE_ANYBODY_HAD_IT);
             list(cut + 1, first - 1);
         }
+        unshared.removeIf(update -> listed.contains(update.last()));
         return unshared;
     }
 
-    private void list(Tagged<Transaction> update, Response.NotReissued refusal) {
-        var effects = update.payload().effects();
-        for (var place : refusal.why().keySet()) {
-            var dot = update.first().counter() + effects.get(place).offset();
-            list(dot, dot);
-        }
+    boolean hasListed(Dot last) {
+        return listed.contains(last);
+    }
+
+    /// Adds the reissues that its replica has made as a successor.
+    void addReissues(ReissuedDots all) throws IOException {
+        new ArchivedLog(disk, disk).addReissues(replica, all);
+    }
+
+    private void list(Tagged<Transaction> update) {
+        node.run().tally.add(Count.PUT_ASIDE);
+        listed.add(update.last());
+        list(update.first().counter(), update.last().counter());
     }
 
     private void list(long from, long to) {
         node.run().tell(new Event.PutAside(node.self(), replica, from, to));
     }
 
-    private static Tagged<Transaction> decode(Frame frame) {
-        return switch (FrameCodec.readAlone(frame)) {
-            case Decoded.Value<Tagged<Transaction>>(var tagged) -> tagged;
-            case Decoded.Malformed<Tagged<Transaction>> malformed ->
-                    throw new PromiseBroken(
-                            "P12 intact", "a log set aside has %s: %s".formatted(frame, malformed));
-        };
-    }
-
-    private void ask(Deque<Tagged<Transaction>> left) {
+    private void ask(Deque<Tagged<Transaction>> left, SortedSet<Integer> noted) {
         var update = left.getFirst();
+        if (node.hasListed(ReissuedDots.original(update))) {
+            list(left.remove());
+            return;
+        }
+        var known = dots.orElseGet(node::reissuedDots);
+        dots = Optional.of(known);
         asking = true;
         node.ask(
                 Operator.NAME,
@@ -160,26 +179,28 @@ final class ArchivedDisk {
                 Duration.ofSeconds(5),
                 List.of(),
                 List.of(),
-                (id, _) -> new Input.Reissue(id, update, node.since(replica)),
+                (id, _) -> new Input.Reissue(id, update, node.since(replica), known, noted),
                 new Asker() {
                     @Override
                     public void answered(Response response) {
                         asking = false;
                         switch (response) {
-                            case Response.Updated _ -> {
+                            case Response.Updated(_, var result) -> {
                                 node.run().tally.add(Count.DONE_AGAIN);
+                                if (result instanceof ReissuedDots.Span span) {
+                                    known.add(span);
+                                }
                                 left.remove();
                                 goOn();
                             }
-                            case Response.NotReissued refusal -> {
-                                node.run().tally.add(Count.PUT_ASIDE);
-                                list(update, refusal);
-                                left.remove();
-                                var rest = refusal.rest(update);
-                                if (!rest.payload().effects().isEmpty()) {
-                                    left.addFirst(rest);
-                                }
+                            case Response.NotReissued(_, var isFinal) when isFinal -> {
+                                list(left.remove());
                                 goOn();
+                            }
+                            case Response.NotReissued(var notes, _) -> {
+                                notes.keySet().forEach(position -> note(update, position));
+                                noted.addAll(notes.keySet());
+                                ask(left, noted);
                             }
                             default -> {} // not yet
                         }
@@ -188,7 +209,13 @@ final class ArchivedDisk {
                     @Override
                     public void lost() {
                         asking = false;
+                        dots = Optional.empty();
                     }
                 });
+    }
+
+    private void note(Tagged<Transaction> update, int position) {
+        var fromEnd = update.dots() - 1L - update.payload().effects().get(position).offset();
+        node.run().tell(new Event.Noted(ReissuedDots.original(update).plus(-fromEnd)));
     }
 }

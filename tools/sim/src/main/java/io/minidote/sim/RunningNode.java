@@ -198,6 +198,10 @@ final class RunningNode {
         inbox.add(new Input.RequireCopies(rule));
     }
 
+    OperationLog log() {
+        return log;
+    }
+
     /// Starts from the data on the disk.
     ///
     /// @param freshCluster the name of the cluster if this replica founds one

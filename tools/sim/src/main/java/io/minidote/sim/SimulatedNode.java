@@ -1,5 +1,8 @@
 package io.minidote.sim;
 
+import io.minidote.clock.Dot;
+import io.minidote.transaction.ReissuedDots;
+import io.minidote.storage.ArchivedLog;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
@@ -391,6 +394,29 @@ final class SimulatedNode {
         }
         firstInputs.forEach(life::take);
         life.tick();
+    }
+
+    /// Whether an archived update with this last dot was listed for the operator.
+    boolean hasListed(Dot last) {
+        return asides.stream().anyMatch(aside -> aside.hasListed(last));
+    }
+
+    /// Reads the reissues of all successors from their logs. The node runs.
+    ReissuedDots reissuedDots() {
+        var dots = new ReissuedDots();
+        try {
+            for (var aside : asides.subList(1, asides.size())) {
+                aside.addReissues(dots);
+            }
+            var log = running.orElseThrow().log();
+            for (var onThisDisk : renewed) {
+                ArchivedLog.addReissues(log, onThisDisk.replica(), dots);
+            }
+            ArchivedLog.addReissues(log, self, dots);
+        } catch (IOException failed) {
+            dots.pruned(self, Long.MAX_VALUE);
+        }
+        return dots;
     }
 
     /// The later replicas of this node after `replica`.

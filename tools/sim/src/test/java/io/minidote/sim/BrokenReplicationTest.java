@@ -409,11 +409,20 @@ class BrokenReplicationTest {
                                             doubled.add(input);
                                             if (input
                                                             instanceof
-                                                            Input.Reissue(_, var update, var since)
+                                                            Input.Reissue(
+                                                                    _,
+                                                                    var update,
+                                                                    var since,
+                                                                    var dots,
+                                                                    var noted)
                                                     && isMarked(update)) {
                                                 doubled.add(
                                                         new Input.Reissue(
-                                                                Again.AGAIN, later(update), since));
+                                                                Again.AGAIN,
+                                                                later(update),
+                                                                since,
+                                                                dots,
+                                                                noted));
                                             }
                                         }
                                         return super.step(doubled).stream()
@@ -421,6 +430,48 @@ class BrokenReplicationTest {
                                                         !(action instanceof Action.Reply(var to, _)
                                                                 && to == Again.AGAIN))
                                                 .toList();
+                                    }
+                                }));
+    }
+
+    @Test
+    void aTransactionOfAForgottenReplicaIsReissuedInPart() {
+        checker("whole or listed")
+                .from(7)
+                .within(15)
+                .notices(
+                        breaking(real ->
+                                new Broken(forgettingC(real)) {
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        return actions.stream()
+                                                .filter(action ->
+                                                        !(action instanceof Action.Reply(var to, _)
+                                                                && to == Again.AGAIN))
+                                                .toList();
+                                    }
+
+                                    @Override
+                                    Input input(Input input) {
+                                        if (input
+                                                instanceof
+                                                Input.Reissue(
+                                                        var id,
+                                                        var update,
+                                                        var since,
+                                                        var dots,
+                                                        var noted)) {
+                                            var part =
+                                                    update.payload()
+                                                            .only(effect ->
+                                                                    !effect.key()
+                                                                            .equals(
+                                                                                    Mark
+                                                                                            .counter()));
+                                            return new Input.Reissue(
+                                                    id, update.with(part), since, dots, noted);
+                                        }
+                                        return input;
                                     }
                                 }));
     }
@@ -483,7 +534,8 @@ class BrokenReplicationTest {
                                         var answers = new ArrayList<Action>();
                                         var others = new ArrayList<Input>();
                                         for (var input : inputs) {
-                                            if (input instanceof Input.Reissue(var id, _, _)) {
+                                            if (input
+                                                    instanceof Input.Reissue(var id, _, _, _, _)) {
                                                 answers.add(
                                                         new Action.Reply(
                                                                 id,

@@ -56,6 +56,7 @@ public final class Checkers {
                 new NoItemIsLost(),
                 new NoUpdateVanishes(),
                 new ReadyNodesShowTheirWrites(),
+                new WholeOrListed(),
                 new EachLossListedOnce());
     }
 }

@@ -79,6 +79,9 @@ public sealed interface Event {
     /// A replica has become unready because its node returns, or ready again.
     record ReadinessChanged(ReplicaId at, boolean isReady) implements Event {}
 
+    /// A change of a forgotten replica has met a conflict, which is noted for an operator.
+    record Noted(Dot change) implements Event {}
+
     /// An operator asks a replica to leave, or to be rebuilt.
     ///
     /// @param isQuiet whether the faults have stopped, and all members have the same data

@@ -63,7 +63,9 @@ final class NothingUnread extends Checker {
                 .removeIf(dot -> !recovered.contains(dot));
     }
 
+    /// A reissue repeats the id or the delivery of an earlier replica of its node.
     private void issued(ReplicaId at, Tagged<Transaction> tagged) {
+        var isReissue = tagged.payload() instanceof Transaction.Reissued;
         for (var effect : tagged.payload().effects()) {
             if (!effect.key().equals(Journal.ENTRIES)) {
                 continue;
@@ -71,12 +73,21 @@ final class NothingUnread extends Checker {
             var dot = tagged.first().plus(effect.offset());
             if (effect.effect() instanceof StreamEffect.Add(var id, _, _, _)) {
                 var other = given.putIfAbsent(id, dot);
-                check(other == null, "%s gives %s to %s, and %s has it", at, id, dot, other);
+                check(
+                        other == null
+                                || isReissue
+                                        && !other.replica().equals(at)
+                                        && other.replica().name().equals(at.name()),
+                        "%s gives %s to %s, and %s has it",
+                        at,
+                        id,
+                        dot,
+                        other);
             }
             if (effect.effect() instanceof StreamEffect.Deliver(_, _, _, _, var ids)) {
                 var here = delivered.computeIfAbsent(at, _ -> new HashMap<>());
                 everDelivered.addAll(ids);
-                for (var id : ids) {
+                for (var id : isReissue ? List.<StreamId>of() : ids) {
                     var before = here.putIfAbsent(id, dot);
                     check(
                             before == null,

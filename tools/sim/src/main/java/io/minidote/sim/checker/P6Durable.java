@@ -40,7 +40,7 @@ final class P6Durable extends Checker {
     @Override
     public void on(Event event) {
         switch (event) {
-            case Event.Appended(var at, var tagged) -> {
+            case Event.SectionAppended(var at, var tagged) -> {
                 if (tagged.first().replica().equals(at)) {
                     remember(tagged);
                 }

@@ -1,0 +1,89 @@
+package io.minidote.execution;
+
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Original;
+import io.minidote.crdt.dots.Original.Share;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.transaction.ReissuedDots;
+import io.minidote.transaction.Transaction;
+
+/// The events of the present data that an archived update had seen.
+final class ArchivedPast implements Original.Past {
+
+    private final Tagged<Transaction> update;
+    private final ReissuedDots dots;
+
+    /// The first dot of the transaction that reissues the update.
+    private final Dot first;
+
+    private final VectorClock delivered;
+
+    /// Whether an answer has depended on a reissue that was pruned from its log.
+    private boolean isUncertain;
+
+    /// @param start the stamp of the first reissued effect
+    ArchivedPast(Tagged<Transaction> update, ReissuedDots dots, Stamp start) {
+        this.update = update;
+        this.dots = dots;
+        first = start.first();
+        delivered = start.seen();
+    }
+
+    boolean isUncertain() {
+        return isUncertain;
+    }
+
+    @Override
+    public boolean saw(Dot present) {
+        if (update.seen().contains(present) || isInTransaction(present)) {
+            return true;
+        }
+        isUncertain |= dots.isPruned(present);
+        return dots.names(present).stream().anyMatch(update.seen()::contains);
+    }
+
+    private boolean isInTransaction(Dot present) {
+        return present.replica().equals(first.replica()) && present.counter() >= first.counter();
+    }
+
+    @Override
+    public Share share(ReplicaId replica, long from, long to) {
+        var sawFirst = saw(new Dot(replica, from));
+        var sawLast = from == to ? sawFirst : saw(new Dot(replica, to));
+        if (from == to || !dots.isSuccessor(replica) || update.seen().get(replica) >= to) {
+            return sawFirst != sawLast ? Share.SOME : sawLast ? Share.ALL : Share.NONE;
+        }
+        return sawLast && dots.areReissues(replica, from, to) ? Share.ALL : Share.SOME;
+    }
+
+    @Override
+    public Dot current(Dot named) {
+        var origin = update.first().replica();
+        var isOwn =
+                named.replica().equals(dots.nameInEffects(origin))
+                        && !update.after().contains(named);
+        var dot = isOwn ? new Dot(origin, named.counter()) : named;
+        if (isOwn && dot.counter() >= update.first().counter()) {
+            return first.plus(dot.counter() - update.first().counter());
+        }
+        if (delivered.contains(dot)) {
+            return dot;
+        }
+        var present = dots.names(dot).stream().filter(delivered::contains).findFirst();
+        isUncertain |= present.isEmpty() && !dots.isComplete();
+        return present.orElse(dot);
+    }
+
+    @Override
+    public boolean sawUnsent(ReplicaId origin) {
+        return !origin.name().equals(first.replica().name())
+                && update.seen().get(origin) > delivered.get(origin);
+    }
+
+    boolean sawUnsent() {
+        return update.seen().replicas().stream().anyMatch(this::sawUnsent);
+    }
+}

@@ -1,0 +1,196 @@
+package io.minidote.storage;
+
+import java.util.function.ObjIntConsumer;
+import io.minidote.base.Decoded;
+import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.Head;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.codec.FrameCodec;
+import io.minidote.execution.Parts;
+import io.minidote.transaction.ReissuedDots;
+import io.minidote.transaction.Transaction;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// Reads a replica's own transactions from its archived log, with their clocks and times.
+///
+/// A frame has these as differences to the frame before it, which may have been pruned. The clock
+/// of the first remaining frame is that of the log at its place. Its time follows from the [Head]
+/// in a snapshot, minus the differences up to there.
+public final class ArchivedLog {
+
+    /// Stands for the unknown time of a first frame. Differences can't make it negative.
+    private static final HybridTime SOME_TIME = new HybridTime(Long.MAX_VALUE / 2);
+
+    private static final int READ_BYTES = 1 << 20;
+
+    private final Disk log;
+    private final Disk snapshots;
+
+    public ArchivedLog(Disk log, Disk snapshots) {
+        this.log = log;
+        this.snapshots = snapshots;
+    }
+
+    /// Passes the transactions to `each` in their order, with the lengths of their frames. One in
+    /// parts follows them as a whole, unless some were pruned. Without a snapshot, those of a
+    /// pruned log have the time zero and have seen nothing.
+    ///
+    /// @return the counter from which on the log has all events of `origin`
+    public long read(ReplicaId origin, ObjIntConsumer<Tagged<Transaction>> each)
+            throws IOException {
+        var heads = heads(origin);
+        var search = new Search(heads);
+        if (heads.size() > 1) {
+            var _ = salvage(origin, search::next);
+        }
+        var collector = new Parts.Collector();
+        var latest = new Head[] {Head.START};
+        return salvage(
+                origin,
+                (frame, _) -> {
+                    var counter = frame.first().counter();
+                    var before =
+                            latest[0].counter() == counter - 1 ? latest[0] : heads.get(counter - 1);
+                    var first = search.found.get(counter);
+                    var tagged =
+                            value(
+                                    frame,
+                                    before != null
+                                            ? FrameCodec.read(frame, before)
+                                            : first != null
+                                                    ? FrameCodec.readAt(
+                                                            frame, first.after(), first.time())
+                                                    : FrameCodec.readAlone(frame));
+                    if (before != null || first != null) {
+                        latest[0] = Head.of(tagged);
+                    }
+                    each.accept(collector.next(tagged), frame.bytes().length());
+                });
+    }
+
+    /// Adds the reissues of a successor whose log is this one.
+    public void addReissues(ReplicaId successor, ReissuedDots dots) throws IOException {
+        dots.pruned(successor, read(successor, (logged, _) -> dots.add(logged)) - 1);
+    }
+
+    /// The same for a log that is in use.
+    public static void addReissues(OperationLog log, ReplicaId successor, ReissuedDots dots)
+            throws IOException {
+        var collector = new Parts.Collector();
+        var next = 1L;
+        while (true) {
+            var frames = log.read(successor, next, READ_BYTES);
+            for (var frame : frames) {
+                dots.add(collector.next(value(frame, FrameCodec.readAlone(frame))));
+                next = frame.last() + 1;
+            }
+            if (frames.isEmpty()) {
+                var wholeFrom = log.wholeFrom(successor);
+                if (wholeFrom <= next) {
+                    return;
+                }
+                dots.pruned(successor, wholeFrom - 1);
+                next = wholeFrom;
+            }
+        }
+    }
+
+    private static Tagged<Transaction> value(Frame frame, Decoded<Tagged<Transaction>> decoded) {
+        if (decoded instanceof Decoded.Value<Tagged<Transaction>>(var tagged)) {
+            return tagged;
+        }
+        throw new UncheckedIOException(
+                new IOException("a log has %s: %s".formatted(frame.first(), decoded)));
+    }
+
+    /// The heads of an origin in the undamaged snapshots and at its beginning, by their counters.
+    private Map<Long, Head> heads(ReplicaId origin) throws IOException {
+        var heads = new HashMap<Long, Head>();
+        heads.put(0L, Head.START);
+        for (var name : snapshots.list()) {
+            if (SnapshotFormat.isFileName(name)) {
+                try {
+                    var stored = new StoredSnapshot(snapshots, name, SnapshotFormat.logIndex(name));
+                    var head = stored.summary().heads().getOrDefault(origin, Head.START);
+                    heads.put(head.counter(), head);
+                } catch (CorruptFile _) {
+                    // Another snapshot may have a head.
+                }
+            }
+        }
+        return heads;
+    }
+
+    /// Passes each frame of an origin to `each`, with the clock of the log after it.
+    private long salvage(ReplicaId origin, BiConsumer<Frame, Supplier<VectorClock>> each)
+            throws IOException {
+        var found = new Recovery[1];
+        Consumer<Frame> replay =
+                frame -> {
+                    if (frame.first().replica().equals(origin)) {
+                        each.accept(frame, found[0].origins()::clock);
+                    }
+                };
+        found[0] = new Recovery(log, 0, replay, Progress.SILENT);
+        try {
+            found[0].read();
+        } finally {
+            Segments.close(found[0].segments());
+        }
+        return found[0].origins().wholeFrom(origin);
+    }
+
+    /// Finds the clock and the time of each frame whose predecessor is missing.
+    private static final class Search {
+
+        private final Map<Long, Head> heads;
+
+        /// The head after each such frame, by its first counter.
+        final Map<Long, Head> found = new HashMap<>();
+
+        private long next = 1;
+        private long firstCounter;
+        private Head first = Head.START;
+
+        /// The head after the latest frame, counted from [#SOME_TIME]; null between searches.
+        private @Nullable Head latest;
+
+        Search(Map<Long, Head> heads) {
+            this.heads = heads;
+        }
+
+        void next(Frame frame, Supplier<VectorClock> clock) {
+            var counter = frame.first().counter();
+            if (counter != next) {
+                var after = clock.get().cutTo(frame.first().replica(), counter - 1);
+                firstCounter = counter;
+                first = new Head(frame.last(), after, SOME_TIME);
+                latest = first;
+            } else if (latest != null) {
+                latest =
+                        FrameCodec.read(frame, latest)
+                                        instanceof Decoded.Value<Tagged<Transaction>>(var tagged)
+                                ? Head.of(tagged)
+                                : null;
+            }
+            next = frame.last() + 1;
+            var saved = heads.get(frame.last());
+            if (latest != null && saved != null && saved.after().equals(latest.after())) {
+                var elapsed = latest.time().packed() - SOME_TIME.packed();
+                var time = new HybridTime(saved.time().packed() - elapsed);
+                found.put(firstCounter, new Head(first.counter(), first.after(), time));
+                latest = null;
+            }
+        }
+    }
+}
