@@ -288,11 +288,12 @@ public final class Torture {
     private static Verdict durable(Nemesis nemesis) {
         return new Verdict(
                 "P6 durable",
-                "no acknowledgement while syncs fail, none lost with a process that was cut off",
+                "no acknowledgement while syncs fail, none lost with a process that was cut off or forgotten",
                 nemesis.struck().stream()
                         .filter(one ->
                                 one.fault().kind() == FaultKind.SYNC_FAILS
-                                        || one.fault().kind() == FaultKind.LONE_KILL)
+                                        || one.fault().kind() == FaultKind.LONE_KILL
+                                        || one.fault().kind() == FaultKind.RETURN)
                         .filter(FaultRecord::happened)
                         .count(),
                 nemesis.broken());

@@ -45,6 +45,10 @@ public final class ClientGates {
         return true;
     }
 
+    synchronized boolean isOpen(String node) {
+        return !closed.contains(node);
+    }
+
     public synchronized void open(String node) {
         closed.remove(node);
     }

@@ -71,7 +71,8 @@ public record FaultTarget(
     private void demandSafe(String node) throws InterruptedException, NotNow {
         var clock = clock(node);
         for (var other : nodes.running()) {
-            if (other.place().name().equals(node)) {
+            // A closed node may be about to lose its data, too. That includes this one.
+            if (!turnstiles.isOpen(other.place().name())) {
                 continue;
             }
             try (var connection = other.connect(ASKING)) {
@@ -216,6 +217,15 @@ public record FaultTarget(
             Thread.sleep(LOOK_AGAIN);
         }
         return false;
+    }
+
+    /// Asks the other nodes to forget a replica of `node`.
+    ///
+    /// @return whether one has begun
+    public boolean askToForget(String replica, String node) {
+        return nodes.running().stream()
+                .filter(other -> !other.place().name().equals(node))
+                .anyMatch(other -> hasForgotten(other, replica));
     }
 
     private static boolean hasForgotten(NodeProcess other, String node) {

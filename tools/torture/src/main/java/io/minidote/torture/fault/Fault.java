@@ -16,6 +16,7 @@ public sealed interface Fault
                 Restart,
                 Pause,
                 Wipe,
+                ForgetAndReturn,
                 FullDisk,
                 SyncFails,
                 SlowDisk,

@@ -33,6 +33,7 @@ public enum FaultKind {
     RESTART("restart", Track.PROCESSES, 0, 3, Set.of(), Restart::plan),
     PAUSE("pause", Track.PROCESSES, 1, 8, Set.of(SIGNALS), Pause::plan),
     WIPE("wipe", Track.PROCESSES, 0, 4, Set.of(), Wipe::plan),
+    RETURN("return", Track.PROCESSES, 1, 5, Set.of(), ForgetAndReturn::plan),
     FULL_DISK("full-disk", Track.PROCESSES, 2, 6, Set.of(SMALL_DISKS), FullDisk::plan),
     SYNC_FAILS("sync-fails", Track.PROCESSES, 1, 4, Set.of(SYSTEM_CALLS), SyncFails::plan),
     SLOW_DISK("slow-disk", Track.PROCESSES, 2, 6, Set.of(SYSTEM_CALLS), SlowDisk::plan),
@@ -102,7 +103,7 @@ public enum FaultKind {
 
     /// Whether the fault is left out while its node starts.
     boolean needsServingNode() {
-        return this == LONE_KILL || this == WIPE || this == FULL_DISK;
+        return this == LONE_KILL || this == WIPE || this == RETURN || this == FULL_DISK;
     }
 
     Fault plan(Chance chance, NodeNames cast) {

@@ -32,7 +32,7 @@ enum Promise {
     DURABLE(
             "P6 durable",
             "processes die, the power does not fail",
-            Set.of(FaultKind.KILL, FaultKind.LONE_KILL, FaultKind.SYNC_FAILS),
+            Set.of(FaultKind.KILL, FaultKind.LONE_KILL, FaultKind.RETURN, FaultKind.SYNC_FAILS),
             "P6 durable",
             "LostUpdates"),
     ONCE("P7 once", "clients do not retry", Set.of(), "DoubledIncrements", "CountsMatchSets"),
