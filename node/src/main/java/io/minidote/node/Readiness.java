@@ -281,7 +281,7 @@ public final class Readiness {
                 if (trouble.isPresent() || !wasReady) { // again and again, for a new incarnation
                     loop.tell(new Input.Troubled(trouble.isPresent()));
                 }
-                if (trouble.isEmpty() != wasReady) {
+                if (wasReady ? trouble.isPresent() : reasons().isEmpty()) {
                     wasReady = trouble.isEmpty();
                     trouble.ifPresentOrElse(
                             why -> LOG.warn("this node is not ready: {}", why),
