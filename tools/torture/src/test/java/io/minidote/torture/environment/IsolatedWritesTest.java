@@ -22,7 +22,8 @@ class IsolatedWritesTest {
     void anAcknowledgedWriteMustShowOnceOrBeListed() throws IOException {
         try (var server = new ServerSocket(0, 10, InetAddress.getByName(NodePlace.HOST))) {
             Thread.ofPlatform().daemon().start(() -> serve(server));
-            var place = new NodePlace("n1", server.getLocalPort(), 0, Path.of("data"), Path.of("log"));
+            var place =
+                    new NodePlace("n1", server.getLocalPort(), 0, Path.of("data"), Path.of("log"));
             var writes = new IsolatedWrites(place, "n1");
             reply = ":7";
             writes.writeNext();
@@ -43,7 +44,9 @@ class IsolatedWritesTest {
     private void serve(ServerSocket server) {
         while (!server.isClosed()) {
             try (var client = server.accept();
-                    var in = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8))) {
+                    var in =
+                            new BufferedReader(
+                                    new InputStreamReader(client.getInputStream(), UTF_8))) {
                 for (var count = in.readLine(); count != null; count = in.readLine()) {
                     for (var word = 0; word < Integer.parseInt(count.substring(1)); word++) {
                         in.readLine();
