@@ -2,12 +2,16 @@ package io.minidote.sim;
 
 import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
+import static io.minidote.sim.BrokenReplicas.publishing;
 import static io.minidote.sim.DrawnFeaturesTest.with;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.membership.Release;
 import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.replica.Action;
+import io.minidote.state.View;
+import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -34,6 +38,36 @@ class BrokenVisitsTest {
                 .from(2)
                 .notices((self, settings, saved) ->
                         Subject.real(self, settings.with(Release.LEVEL_SIX), saved));
+    }
+
+    @Test
+    void aCutBelowTheEventsOfAMemberIsNoticed() {
+        checker("removals end")
+                .in(BrokenVisitsTest::calmVisits)
+                .from(1)
+                .notices(
+                        breaking(real ->
+                                new Broken(real) {
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        return publishing(actions, BrokenVisitsTest::withLowerCuts);
+                                    }
+                                }));
+    }
+
+    private static View withLowerCuts(View view) {
+        var membership = view.membership();
+        for (var each : view.membership().retired().entrySet()) {
+            var retirement = each.getValue();
+            membership = membership.retired(each.getKey(), retirement.at() - 1, retirement.by());
+        }
+        return new View(
+                view.clock(),
+                view.stable(),
+                view.time(),
+                view.objects(),
+                membership,
+                view.answers());
     }
 
     @Test
