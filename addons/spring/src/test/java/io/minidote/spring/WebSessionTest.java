@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,10 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.mock.web.MockFilterChain;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
+import org.springframework.security.core.session.SessionRegistry;
+import org.springframework.security.core.session.SessionRegistryImpl;
+import org.springframework.session.MapSessionRepository;
+import org.springframework.session.SessionRepository;
 
 class WebSessionTest {
 
@@ -221,6 +226,17 @@ class WebSessionTest {
                     sessions(context).deleteById(id);
                     assertThat(sessions(context).findById(id)).isNull();
                 });
+    }
+
+    @Test
+    void theProgramsOwnRepositoryAndRegistryStay() {
+        alone.withBean(MapSessionRepository.class, () -> new MapSessionRepository(new HashMap<>()))
+                .run(context ->
+                        assertThat(context)
+                                .hasSingleBean(SessionRepository.class)
+                                .doesNotHaveBean(SessionRegistry.class));
+        alone.withBean(SessionRegistryImpl.class)
+                .run(context -> assertThat(context).hasSingleBean(SessionRegistry.class));
     }
 
     @Test

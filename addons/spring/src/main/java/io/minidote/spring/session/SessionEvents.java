@@ -176,12 +176,11 @@ final class SessionEvents implements WebSession.Observer {
             var begin = store.view();
             var ended = look(ids);
             hasFollowed = true;
-            while (!ended.isEmpty()) {
+            if (!ended.isEmpty()) {
                 // An id also ends when its session gets another. The new one has to come first.
                 store.awaitWatchers();
-                var next = look(takeChanges());
+                due.addAll(look(takeChanges())); // their changes have asked for another round
                 ended.forEach(this::end);
-                ended = next;
             }
             lastRound = begin;
         } catch (RuntimeException failed) {
