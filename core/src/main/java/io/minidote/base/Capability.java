@@ -62,7 +62,7 @@ public enum Capability {
 
     /// The answer to a probe names the transactions that have arrived.
     TAKEN_EVENTS(7),
-    /// Fold marks of retired replicas.
+    /// Fold marks of retired replicas, and their totals as one.
     FOLDS(7),
     /// A member reports a time as agreed only if most members' clocks have agreed on it.
     MAJORITY_TIME(7),

@@ -6,12 +6,25 @@ import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /// A message by which members compare their data. It belongs to format level 2.
 ///
 /// One member, the _coordinator_, asks; all participants answer. In a _round_ each participant
 /// holds one view, and is asked about one range of keys and then about the subranges that differ.
 public sealed interface ComparisonMessage {
+
+    /// The same message with other clocks.
+    default ComparisonMessage withClocks(UnaryOperator<VectorClock> change) {
+        return switch (this) {
+            case Hold(var round, var atLeast, var range, var onlySkipped) ->
+                    new Hold(round, change.apply(atLeast), range, onlySkipped);
+            case Ask(var round, var low, var high, var range, var namesKeys) ->
+                    new Ask(round, change.apply(low), change.apply(high), range, namesKeys);
+            case Held(var round, var clock) -> new Held(round, change.apply(clock));
+            case End _, Sums _, Keys _, Unable _, Found _, AskElsewhere _ -> this;
+        };
+    }
 
     /// The keys of all buckets whose places are among the `2^bits` from `from` on.
     record Range(long from, int bits) {

@@ -1,6 +1,5 @@
 package io.minidote.comparison;
 
-import io.minidote.membership.Folds;
 import io.minidote.base.Bytes;
 import io.minidote.base.PersistentMap;
 import io.minidote.broadcast.ComparisonMessage.Answer;
@@ -10,6 +9,7 @@ import io.minidote.broadcast.ComparisonMessage.Range;
 import io.minidote.broadcast.ComparisonMessage.Sums;
 import io.minidote.broadcast.KeyName;
 import io.minidote.clock.ReplicaId;
+import io.minidote.membership.Folds;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.Digest;
 import io.minidote.state.View;

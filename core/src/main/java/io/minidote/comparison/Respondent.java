@@ -1,6 +1,5 @@
 package io.minidote.comparison;
 
-import io.minidote.membership.Folds;
 import io.minidote.broadcast.ComparisonMessage;
 import io.minidote.broadcast.ComparisonMessage.Ask;
 import io.minidote.broadcast.ComparisonMessage.Held;
@@ -11,6 +10,7 @@ import io.minidote.broadcast.KeyName;
 import io.minidote.broadcast.Transit;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.membership.Folds;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;

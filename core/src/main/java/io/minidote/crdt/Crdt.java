@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.DotSet;
@@ -8,7 +7,10 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Beaten;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.dots.TotalsFold;
+import io.minidote.crdt.entries.EntryCursor;
 import io.minidote.crdt.entries.EntryUndo;
 import java.util.List;
 import java.util.Optional;
@@ -153,6 +155,18 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
     @SuppressWarnings("unchecked") // S is this type
     default S withoutUndone(Set<ReplicaId> origins, VectorClock known) {
         return (S) this;
+    }
+
+    /// An equal state in which the totals of retired replicas are one. It is this object if there
+    /// are none.
+    @SuppressWarnings("unchecked") // S is this type
+    default S foldTotals(TotalsFold fold) {
+        return (S) this;
+    }
+
+    /// The same for the next entries of an object that may have millions.
+    default S foldTotals(TotalsFold fold, EntryCursor cursor) {
+        return foldTotals(fold);
     }
 
     /// The state that clients see at a time, without the content that has expired. For reading

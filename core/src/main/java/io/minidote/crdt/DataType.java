@@ -4,6 +4,7 @@ import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.TotalsFold;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.List;
@@ -101,8 +102,8 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
 
     void writeState(S state, CausalWriter out);
 
-    /// Writes a state as it is after [Crdt#stabilize] and [Crdt#withoutUndone], for a digest. A
-    /// collection does so without a changed copy of itself.
+    /// Writes a state as it is after [Crdt#foldTotals], [Crdt#stabilize] and [Crdt#withoutUndone],
+    /// for a digest. A collection does so without a changed copy of itself.
     ///
     /// @return false if that state is the empty one
     default boolean writeStable(
@@ -110,8 +111,10 @@ public interface DataType<S extends Crdt<S, O, E>, O, E> {
             VectorClock stable,
             Set<ReplicaId> origins,
             VectorClock known,
+            TotalsFold fold,
             CausalWriter out) {
-        var rest = state.stabilizeInSteps(stable).withoutUndone(origins, known);
+        var folded = fold.isEmpty() ? state : state.foldTotals(fold);
+        var rest = folded.stabilizeInSteps(stable).withoutUndone(origins, known);
         writeState(rest, out);
         return !rest.equals(empty());
     }

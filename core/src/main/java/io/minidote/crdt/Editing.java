@@ -71,8 +71,8 @@ record Editing(
         var all = new TreeMap<ReplicaId, OriginTotals.Base>();
         counted.forEach(base -> all.put(base.origin(), base));
         for (var base : seen) {
-            all.merge(
-                    base.origin(), base, (one, other) -> one.upTo() >= other.upTo() ? one : other);
+            // An edit has seen the whole of a folded total, and the assignment perhaps less.
+            all.merge(base.origin(), base, (one, other) -> one.upTo() > other.upTo() ? one : other);
         }
         return List.copyOf(all.values());
     }

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
@@ -251,7 +252,12 @@ final class Edits implements Weighed {
     /// Drops seen increments that have no effect beside `totals`, so that equal histories give
     /// equal states.
     Edits relevant(OriginTotals totals) {
-        if (isEmpty() || stream().allMatch(entry -> totals.relevant(entry.seen) == entry.seen)) {
+        return isEmpty() ? this : withSeen(totals::relevant);
+    }
+
+    /// Replaces the seen increments of each edit.
+    Edits withSeen(UnaryOperator<List<OriginTotals.Base>> rule) {
+        if (isEmpty() || stream().allMatch(entry -> rule.apply(entry.seen) == entry.seen)) {
             return this;
         }
         return of(
@@ -263,7 +269,7 @@ final class Edits implements Weighed {
                                         entry.rank,
                                         entry.dot,
                                         entry.edit,
-                                        totals.relevant(entry.seen))));
+                                        rule.apply(entry.seen))));
     }
 
     /// Either both sides apply to the same assignment, or the assignment of one side is not

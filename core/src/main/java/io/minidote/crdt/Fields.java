@@ -12,6 +12,8 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.dots.TotalsFold;
+import io.minidote.crdt.entries.EntryCursor;
 import io.minidote.crdt.entries.EntryImage;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryReader;
@@ -375,6 +377,18 @@ record Fields(
         UnaryOperator<Crdt<?, ?, ?>> rule = object -> object.withoutUndone(fixed, known);
         return with(objects.hidden().reduce(known, rule))
                 .change(awaiting(known), (_, object) -> rule.apply(object));
+    }
+
+    /// See [Crdt#foldTotals(TotalsFold)].
+    Fields foldTotals(TotalsFold fold) {
+        return objects.resets()
+                .changeTotals(
+                        object -> object.foldTotals(fold), fold.room(), this, FieldEditor::change);
+    }
+
+    Fields foldTotals(TotalsFold fold, EntryCursor cursor) {
+        return cursor.changeNext(
+                objects, object -> object.foldTotals(fold), this, FieldEditor::change);
     }
 
     /// The fields with metadata that waits for an event in `stable`, except hidden traces.

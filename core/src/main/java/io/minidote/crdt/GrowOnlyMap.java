@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.Quota;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -9,7 +8,10 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Codes;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.dots.TotalsFold;
+import io.minidote.crdt.entries.EntryCursor;
 import io.minidote.crdt.entries.EntryUndo;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
@@ -126,6 +128,20 @@ public record GrowOnlyMap(Fields fields)
     }
 
     @Override
+    public GrowOnlyMap foldTotals(TotalsFold fold) {
+        return with(fields.foldTotals(fold));
+    }
+
+    @Override
+    public GrowOnlyMap foldTotals(TotalsFold fold, EntryCursor cursor) {
+        return with(fields.foldTotals(fold, cursor));
+    }
+
+    private GrowOnlyMap with(Fields changed) {
+        return changed == fields ? this : new GrowOnlyMap(changed);
+    }
+
+    @Override
     public DotSet awaitsStability() {
         return fields.awaitsStability();
     }
@@ -197,11 +213,15 @@ public record GrowOnlyMap(Fields fields)
                 VectorClock stable,
                 Set<ReplicaId> origins,
                 VectorClock known,
+                TotalsFold fold,
                 CausalWriter out) {
             return state.fields
                     .objects()
                     .writer()
-                    .write(object -> object.stabilizeInSteps(stable), out);
+                    .write(
+                            object -> fold.isEmpty() ? object : object.foldTotals(fold),
+                            object -> object.stabilizeInSteps(stable),
+                            out);
         }
 
         @Override

@@ -1,7 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.dots.Rivals;
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.NullCheck;
 import io.minidote.base.Weighed;
@@ -9,8 +7,11 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Original;
+import io.minidote.crdt.dots.Rivals;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Sums;
+import io.minidote.crdt.dots.TotalsFold;
 import io.minidote.crdt.registers.Claims;
 import java.util.List;
 import java.util.Optional;
@@ -156,6 +157,12 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
         var rest = adds.stabilize(stable);
         var left = open.stabilize(stable);
         return rest == adds && left == open ? this : new HyperLogLog(rest, registers, left);
+    }
+
+    @Override
+    public HyperLogLog foldTotals(TotalsFold fold) {
+        var folded = fold.apply(adds);
+        return folded == adds ? this : new HyperLogLog(folded, registers, open);
     }
 
     @Override

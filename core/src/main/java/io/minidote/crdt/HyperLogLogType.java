@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.crdt.HyperLogLog.Effect;
@@ -50,6 +51,11 @@ final class HyperLogLogType extends DeclaredType<HyperLogLog, Operation, Effect>
     @Override
     public boolean removes(Effect effect) {
         return effect instanceof Effect.Reset;
+    }
+
+    @Override
+    public int stateLevel(HyperLogLog state) {
+        return state.adds().hasFolded() ? Capability.FOLDS.level() : 0;
     }
 
     @Override

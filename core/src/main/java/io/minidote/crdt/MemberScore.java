@@ -11,6 +11,7 @@ import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Sums;
+import io.minidote.crdt.dots.TotalsFold;
 import io.minidote.crdt.entries.EntryBase;
 import io.minidote.crdt.entries.EntryForm;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,11 @@ record MemberScore(Adjusted<Given> adjusted, double shown) implements Weighed {
         return adjusted.totals().isEmpty()
                 ? shown.value().number()
                 : Sums.toDouble(ConcurrentScores.number(adjusted, shown));
+    }
+
+    MemberScore foldTotals(TotalsFold fold) {
+        var folded = adjusted.foldTotals(fold);
+        return folded == adjusted ? this : of(folded);
     }
 
     boolean exists() {

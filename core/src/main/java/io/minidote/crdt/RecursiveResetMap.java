@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.base.LazyList;
@@ -14,7 +13,10 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.dots.TotalsFold;
+import io.minidote.crdt.entries.EntryCursor;
 import io.minidote.crdt.entries.EntryUndo;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -604,8 +606,21 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public RecursiveResetMap withoutUndone(Set<ReplicaId> origins, VectorClock known) {
-        var left = fields.withoutUndone(origins, known);
-        return left == fields ? this : new RecursiveResetMap(left);
+        return with(fields.withoutUndone(origins, known));
+    }
+
+    @Override
+    public RecursiveResetMap foldTotals(TotalsFold fold) {
+        return with(fields.foldTotals(fold));
+    }
+
+    @Override
+    public RecursiveResetMap foldTotals(TotalsFold fold, EntryCursor cursor) {
+        return with(fields.foldTotals(fold, cursor));
+    }
+
+    private RecursiveResetMap with(Fields changed) {
+        return changed == fields ? this : new RecursiveResetMap(changed);
     }
 
     @Override

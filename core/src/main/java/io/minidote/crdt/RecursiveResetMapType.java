@@ -8,6 +8,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.dots.Codes;
+import io.minidote.crdt.dots.TotalsFold;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.List;
@@ -162,11 +163,13 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
             VectorClock stable,
             Set<ReplicaId> origins,
             VectorClock known,
+            TotalsFold fold,
             CausalWriter out) {
         return state.fields()
                 .objects()
                 .writer()
                 .write(
+                        object -> fold.isEmpty() ? object : object.foldTotals(fold),
                         object -> {
                             Crdt<?, ?, ?> rest = object.stabilizeInSteps(stable);
                             return rest.awaitsStability().anyMatch(known::contains)

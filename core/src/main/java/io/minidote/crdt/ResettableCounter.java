@@ -1,7 +1,6 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.dots.Rivals;
-import io.minidote.crdt.dots.Original;
+import io.minidote.base.Capability;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -10,7 +9,10 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Original;
+import io.minidote.crdt.dots.Rivals;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.dots.TotalsFold;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -134,6 +136,12 @@ public record ResettableCounter(OriginTotals totals)
     }
 
     @Override
+    public ResettableCounter foldTotals(TotalsFold fold) {
+        var folded = fold.apply(totals);
+        return folded == totals ? this : new ResettableCounter(folded);
+    }
+
+    @Override
     public DotSet awaitsStability() {
         return totals.awaitsStability().firsts();
     }
@@ -171,6 +179,11 @@ public record ResettableCounter(OriginTotals totals)
         @Override
         public boolean removes(Effect effect) {
             return effect instanceof Effect.Reset;
+        }
+
+        @Override
+        public int stateLevel(ResettableCounter state) {
+            return state.totals.hasFolded() ? Capability.FOLDS.level() : 0;
         }
 
         @Override

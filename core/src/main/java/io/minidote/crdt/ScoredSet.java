@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
@@ -15,8 +14,11 @@ import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Sums;
+import io.minidote.crdt.dots.TotalsFold;
+import io.minidote.crdt.entries.EntryCursor;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryUndo;
 import io.minidote.crdt.entries.HiddenTraces;
@@ -608,6 +610,19 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     @Override
     public ScoredSet stabilize(VectorClock stable, Quota quota) {
         return ScoreEditor.stabilize(this, stable, quota);
+    }
+
+    @Override
+    public ScoredSet foldTotals(TotalsFold fold) {
+        return members.resets()
+                .changeTotals(
+                        score -> score.foldTotals(fold), fold.room(), this, ScoreEditor::changeAll);
+    }
+
+    @Override
+    public ScoredSet foldTotals(TotalsFold fold, EntryCursor cursor) {
+        return cursor.changeNext(
+                members, score -> score.foldTotals(fold), this, ScoreEditor::changeAll);
     }
 
     @Override

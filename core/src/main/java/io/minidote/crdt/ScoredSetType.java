@@ -22,6 +22,7 @@ import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Seen;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.TotalsFold;
 import io.minidote.crdt.entries.EntryImage;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryReader;
@@ -204,15 +205,19 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     @Override
     public int stateLevel(ScoredSet state) {
-        var earlier = new boolean[] {true};
-        state.members()
-                .forEach((_, score) ->
-                        earlier[0] &=
-                                !score.adjusted()
-                                        .assigned()
-                                        .anyMatch(entry ->
-                                                entry.value().value() instanceof Conditional));
-        return earlier[0] ? 0 : Capability.EXTENDED_DATA.level();
+        var level = new int[1];
+        state.members().forEach((_, score) -> level[0] = Math.max(level[0], level(score)));
+        return level[0];
+    }
+
+    private static int level(MemberScore score) {
+        var adjusted = score.adjusted();
+        if (adjusted.totals().hasFolded()) {
+            return Capability.FOLDS.level();
+        }
+        return adjusted.assigned().anyMatch(entry -> entry.value().value() instanceof Conditional)
+                ? Capability.EXTENDED_DATA.level()
+                : 0;
     }
 
     @Override
@@ -384,10 +389,12 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
             VectorClock stable,
             Set<ReplicaId> origins,
             VectorClock known,
+            TotalsFold fold,
             CausalWriter out) {
         return state.members()
                 .writer()
                 .write(
+                        score -> fold.isEmpty() ? score : score.foldTotals(fold),
                         score -> MemberScore.of(ScoreEditor.stabilize(score.adjusted(), stable)),
                         out);
     }

@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.PatchedBytes;
 import io.minidote.base.Quota;
@@ -15,8 +14,10 @@ import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.MixedSum;
 import io.minidote.crdt.dots.OriginTotals;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Sums;
+import io.minidote.crdt.dots.TotalsFold;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -191,7 +192,8 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
             case Effect.IncrementDecimal(var n, var begins) ->
                     increment(MixedSum.of(n.exact()), begins, stamp);
             case Effect.Edited(var edit, var rank, var seen) -> {
-                var relevant = adjusted.totals().relevant(seen);
+                var totals = adjusted.totals();
+                var relevant = totals.relevant(TotalsFold.covered(seen, totals, stamp.seen()));
                 yield new StringValue(
                         adjusted, edits.with(new Edits.Entry(rank, stamp.dot(), edit, relevant)));
             }
@@ -388,7 +390,9 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     public StringValue stabilize(VectorClock stable, Quota quota) {
         var left = adjusted.stabilize(stable);
         var settled = edits.settle(stable, on(left), quota);
-        return left == adjusted && settled == edits ? this : new StringValue(left, settled).fold();
+        return left == adjusted && settled == edits
+                ? this
+                : new StringValue(left, settled).fold(false);
     }
 
     @Override
@@ -397,10 +401,34 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         return left == adjusted ? this : new StringValue(left, edits.relevant(left.totals()));
     }
 
+    /// Edits may have seen different parts of the totals, which one sum can't express. So the
+    /// settled edits become bytes first. The open ones come after an assignment or an edit that is
+    /// not stable, and that has therefore seen all folded increments.
+    ///
+    /// Replicas that fold the totals at different times turn different numbers of edits into bytes.
+    /// So a digest takes all settled edits as bytes, as long as there is a folded total.
+    @Override
+    public StringValue foldTotals(TotalsFold fold) {
+        var totals = adjusted.totals();
+        var foldsEdits =
+                !edits.isEmpty()
+                        && (fold.isForDigest() ? fold.leavesTotal(totals) : fold.changes(totals));
+        var before = foldsEdits ? stabilize(fold.stable()).fold(true) : this;
+        var after = before.adjusted.foldTotals(fold);
+        return after == before.adjusted
+                ? before
+                : new StringValue(
+                        after,
+                        before.edits.withSeen(seen -> TotalsFold.withWhole(seen, after.totals())));
+    }
+
     /// Edits without an assignment become one that loses against every other.
-    private StringValue fold() {
+    ///
+    /// @param all whether even a few settled edits of a long string are folded
+    private StringValue fold(boolean all) {
         var settled = edits.settled();
-        if (settled.isEmpty() || settled.sums().weight() * SHARE_FOLDED < assignedLength()) {
+        if (settled.isEmpty()
+                || !all && settled.sums().weight() * SHARE_FOLDED < assignedLength()) {
             return this;
         }
         var editing = Editing.of(adjusted);
@@ -410,7 +438,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
         for (var entry : settled) {
             ahead = ahead.apply(entry);
             weight += entry.weight();
-            if (weight * SHARE_FOLDED >= editing.bytes().length()) {
+            if (all || weight * SHARE_FOLDED >= editing.bytes().length()) {
                 editing = ahead;
                 weight = 0;
                 upTo = entry.place();

@@ -204,6 +204,9 @@ final class StringValueType extends DeclaredType<StringValue, Operation, Effect>
 
     @Override
     public int stateLevel(StringValue state) {
+        if (state.adjusted().totals().hasFolded()) {
+            return Capability.FOLDS.level();
+        }
         return state.adjusted().areWhole()
                         && state.edits().areWhole()
                         && state.edits().furthest() <= Edit.EARLIER_LONGEST

@@ -122,7 +122,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
                 && !(message instanceof ComparisonMessage.AskElsewhere)) {
             return;
         }
-        switch (message) {
+        switch (message.withClocks(context.membership()::completed)) {
             case ComparisonMessage.Hold hold -> {
                 active = now;
                 participant.hold(from, hold, now);
@@ -340,8 +340,15 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
         if (to.equals(context.self)) {
             own.add(message);
         } else {
+            // Every member has the stable retirements, and so can complete the clocks.
+            var known =
+                    context.accepts(to, Capability.FOLDS)
+                            ? context.stability.stable()
+                            : VectorClock.EMPTY;
+            var abridged = message.withClocks(clock -> context.membership().abridged(clock, known));
             var envelope =
-                    new Envelope(context.self, context.cluster(), new PeerMessage.Compare(message));
+                    new Envelope(
+                            context.self, context.cluster(), new PeerMessage.Compare(abridged));
             sentBytes += PeerCodec.write(envelope).length();
             context.outbox.emit(new Action.Send(to.name(), envelope));
         }

@@ -8,14 +8,21 @@ import io.minidote.engine.write.Writer;
 import io.minidote.execution.FoldPass;
 import io.minidote.membership.Folds;
 import io.minidote.membership.Member;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 
 /// Issues the [fold marks][Folds] of retired replicas. When a mark is stable, it drops the data
-/// that this replica has kept only for the retired one.
+/// that this replica has kept only for the retired one, and runs a [FoldPass].
 final class FoldHandler {
+
+    /// A step of a pass takes up to about a thousand keys, in a millisecond or two.
+    private static final int STEP_WEIGHT = 256 << 10;
+
+    /// The time between two steps.
+    private static final Duration PAUSE = Duration.ofMillis(20);
 
     private final ReplicaContext context;
     private final Writer writer;
@@ -30,10 +37,12 @@ final class FoldHandler {
     /// The time from which on missing marks are looked for again.
     private Instant nextIssue = Instant.MIN;
 
+    private Instant nextStep = Instant.MIN;
+
     FoldHandler(ReplicaContext context, Writer writer) {
         this.context = context;
         this.writer = writer;
-        pass = new FoldPass(context.state);
+        pass = new FoldPass(context.state, STEP_WEIGHT);
     }
 
     void step() {
@@ -55,6 +64,18 @@ final class FoldHandler {
                 begin();
             }
         }
+        // A merge would have to visit each folded key again.
+        if (!pass.isDone()
+                && !context.time.steady().isBefore(nextStep)
+                && !context.stateFetcher.isBusy()) {
+            nextStep = context.time.steady().plus(PAUSE);
+            writer.endShared();
+            context.changed |= pass.step(context.stability.stable());
+        }
+    }
+
+    boolean isIdle() {
+        return pass.isDone();
     }
 
     /// The first of the reachable members issues the marks.
@@ -81,6 +102,7 @@ final class FoldHandler {
         var origins = context.state.folds().within(context.stability.stable());
         origins.forEach(context.outbox.chains::remove);
         origins.forEach(context.broadcast::dropDependencies);
+        writer.endShared();
         context.changed |= pass.begin(origins);
     }
 

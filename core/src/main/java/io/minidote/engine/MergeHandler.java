@@ -211,7 +211,12 @@ final class MergeHandler {
                         new StateMerge(
                                 context.state,
                                 view,
-                                evictor.fragmentsOfMerge(view.objects().weight())),
+                                evictor.fragmentsOfMerge(view.objects().weight()),
+                                () ->
+                                        context.state
+                                                .folds()
+                                                .ofMerge(
+                                                        context.stability.stable(), view.stable())),
                         mayDraft(),
                         slices + 1);
         mergeSlice(merging);

@@ -180,6 +180,7 @@ final class MergePause {
                 clock,
                 other.clock(),
                 context.stateFetcher.fileBytes(),
+                context.state.folds().ofMerge(mine.stable(), other.stable()),
                 new SavedState(own.appends() + 1, view, heads, own.time(), chains.ends()),
                 context.settings,
                 Math.max(context.state.weight(), limit.max() + limit.reserve()),

@@ -517,6 +517,7 @@ public final class Replica {
                 && !awaitsReports()
                 && clientRequests.isIdle(soon)
                 && expiryCollector.isIdle(soon)
+                && foldHandler.isIdle()
                 && writer.evictor.isIdle()
                 && strongHandler.isIdle()
                 && failover.isIdle()

@@ -283,7 +283,8 @@ public final class InPlaceMerge {
             for (var each : own.entrySet()) {
                 var location = new Location(at.bucket(), each.getKey());
                 var there = others.getOrDefault(each.getKey(), Slot.EMPTY);
-                var merged = keyMerge.merge(location, each.getValue(), plan.mine(), there);
+                var merged =
+                        keyMerge.merge(location, each.getValue(), plan.mine(), there, plan.folds());
                 if (fragments != null) {
                     fragments.merged(location, plan.mine(), each.getValue(), there, merged);
                 }

@@ -10,6 +10,8 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.TotalsFold;
+import io.minidote.membership.Folds;
 import io.minidote.state.Location;
 import io.minidote.state.LostWrites;
 import io.minidote.state.Slot;
@@ -31,6 +33,10 @@ import java.util.function.LongPredicate;
 /// Such a copy, without a forgotten deletion, has no update that the other side lacks. The deletion
 /// was forgotten after a report of each origin. An update from before the report is known to the
 /// other side. A later update has seen the deletion, so a copy with it has the deletion, too.
+///
+/// Both sides first fold the totals that either may have folded. The other side must have an event
+/// that this one lacks. An older state may lack folded increments, and that would look like a
+/// reset.
 final class KeyMerge {
 
     /// The room for the result is checked whenever it may have grown by this much.
@@ -42,6 +48,9 @@ final class KeyMerge {
 
     /// The bytes that the current object has taken since the last check.
     private long unchecked;
+
+    /// Those of the current key.
+    private Folds.OfMerge folds = Folds.OfMerge.NONE;
 
     /// The writes that lose at the current key.
     private Optional<LostWrites> losing;
@@ -65,7 +74,8 @@ final class KeyMerge {
     /// Returns `there` itself if the merge changes nothing in it.
     ///
     /// @throws MergeRefused if the memory has no room for the result
-    Slot merge(Location location, Slot here, VectorClock mine, Slot there) {
+    Slot merge(Location location, Slot here, VectorClock mine, Slot there, Folds.OfMerge folds) {
+        this.folds = folds;
         if (losing.isPresent() && losing.get().count() > 0) { // also after a refusal
             losing = losing.map(LostWrites::tentative);
         }
@@ -108,9 +118,20 @@ final class KeyMerge {
         var after =
                 theirs.covers(mine)
                         ? there
-                        : there.merge(/* mine= */ theirs, here, /* theirs= */ mine, this::take);
+                        : folded(there, folds.theirs())
+                                .merge(
+                                        /* mine= */ theirs,
+                                        folded(here, folds.mine()),
+                                        /* theirs= */ mine,
+                                        this::take);
         losing.ifPresent(writes -> writes.merged(key, here, after));
         return after.equals(there) ? merged : merged.with(key.type(), after);
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> S folded(S object, VectorClock stable) {
+        return folds.origins().isEmpty()
+                ? object
+                : object.foldTotals(new TotalsFold(folds.origins(), stable, false, this::take));
     }
 
     private void take(long bytes) {

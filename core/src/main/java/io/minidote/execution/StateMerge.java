@@ -5,6 +5,7 @@ import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
 import io.minidote.clock.VectorClock;
 import io.minidote.eviction.Fragments;
+import io.minidote.membership.Folds;
 import io.minidote.state.ExpiryFront;
 import io.minidote.state.Location;
 import io.minidote.state.MemoryLimit;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +61,7 @@ public final class StateMerge {
     private final View theirs;
     private final WorkingState result;
     private final KeyMerge keyMerge;
+    private final Supplier<Folds.OfMerge> foldsNow;
     private final LongPredicate fits;
 
     /// The weight of the keys that were changed since the room was checked.
@@ -94,13 +97,20 @@ public final class StateMerge {
     // Of the current slice.
     private VectorClock mine = VectorClock.EMPTY;
     private Objects here = Objects.NONE;
+    private Folds.OfMerge folds = Folds.OfMerge.NONE;
     private Consumer<Objects.Entry<?, ?, ?>> out = _ -> {};
     private long work;
 
     /// Begins a merge, which must end by [#finish] or [#abandon].
     ///
     /// @param fragments examines each merged key; null if neither side evicts
-    public StateMerge(WorkingState state, View theirs, @Nullable Fragments fragments) {
+    /// @param folds gives those for the working state as it is then
+    public StateMerge(
+            WorkingState state,
+            View theirs,
+            @Nullable Fragments fragments,
+            Supplier<Folds.OfMerge> folds) {
+        foldsNow = folds;
         this.fragments = fragments;
         this.state = state;
         this.theirs = theirs;
@@ -134,6 +144,7 @@ public final class StateMerge {
         this.mine = mine;
         this.out = out;
         here = state.objects();
+        folds = foldsNow.get();
         work = 0;
         for (var key : postponed) {
             MergeRefused.requireRoom(fits, SLACK);
@@ -274,7 +285,7 @@ public final class StateMerge {
 
     /// @param before the objects in the result so far
     private void mergeNow(Location location, Slot own, Slot there, Slot before) {
-        var merged = mine.isEmpty() ? there : keyMerge.merge(location, own, mine, there);
+        var merged = mine.isEmpty() ? there : keyMerge.merge(location, own, mine, there, folds);
         if (merged != before) {
             checkRoom(merged);
             result.replace(location, before, merged);

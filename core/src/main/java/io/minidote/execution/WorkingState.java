@@ -1,7 +1,5 @@
 package io.minidote.execution;
 
-import io.minidote.membership.Folds;
-import io.minidote.replica.ReadMark;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -20,9 +18,11 @@ import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.json.JsonEffect;
+import io.minidote.membership.Folds;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
+import io.minidote.replica.ReadMark;
 import io.minidote.state.Bucket;
 import io.minidote.state.DedupWindow;
 import io.minidote.state.ExpiryFront;

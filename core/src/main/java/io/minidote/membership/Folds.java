@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /// The _fold marks_ of retired replicas. Once a mark is stable, each replica drops the data that it
-/// has kept only for the retired one.
+/// has kept only for the retired one, and [folds][io.minidote.crdt.dots.TotalsFold] its totals.
 ///
 /// A member issues the mark when the retirement is stable. So the past of the mark contains every
 /// update that had seen only some events of the retired replica, and every member that has the mark
@@ -42,6 +42,14 @@ public record Folds(List<Mark> marks) {
     /// @param number the number of marks that its issuer had
     /// @param by the event that has added it
     public record Mark(int number, ReplicaId retired, Dot by) {}
+
+    /// The replicas whose totals both sides of a merge fold first, and the stable clock of each
+    /// side.
+    public record OfMerge(SortedSet<ReplicaId> origins, VectorClock mine, VectorClock theirs) {
+
+        public static final OfMerge NONE =
+                new OfMerge(Collections.emptySortedSet(), VectorClock.EMPTY, VectorClock.EMPTY);
+    }
 
     public Folds {
         marks = List.copyOf(marks);
@@ -91,6 +99,14 @@ public record Folds(List<Mark> marks) {
             }
         }
         return marked;
+    }
+
+    /// The folds that either side of a merge may have made. The marks of one side are enough: a
+    /// side that lacks a mark which is stable at the other has no event that the other lacks.
+    ///
+    /// @param mine the stable clock of this side
+    public OfMerge ofMerge(VectorClock mine, VectorClock theirs) {
+        return new OfMerge(within(mine.join(theirs)), mine, theirs);
     }
 
     /// The replicas that may get a mark now, in the order of their retirements.

@@ -3,6 +3,7 @@ package io.minidote.replica;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.eviction.Fragments;
+import io.minidote.membership.Folds;
 import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import java.util.Map;
@@ -24,6 +25,7 @@ public record MergePlan(
         VectorClock mine,
         VectorClock theirs,
         long theirBytes,
+        Folds.OfMerge folds,
         SavedState header,
         Settings settings,
         long mostWeight,

@@ -1,7 +1,5 @@
 package io.minidote.state;
 
-import io.minidote.membership.Upgrade;
-import io.minidote.membership.Folds;
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
 import io.minidote.clock.CausalWriter;
@@ -9,6 +7,9 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataTypes;
+import io.minidote.crdt.dots.TotalsFold;
+import io.minidote.membership.Folds;
+import io.minidote.membership.Upgrade;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Set;
@@ -61,13 +62,17 @@ public final class Digest {
         /// another.
         private final Set<Bytes> ofRetired = new TreeSet<>();
 
+        /// The same for their totals.
+        private final TotalsFold fold;
+
         /// @param folds has at least the marks in `clock`
         /// @param betweenSteps runs after each object, and after about each KiB of a large one
         public Hasher(VectorClock clock, VectorClock stable, Folds folds, Runnable betweenSteps) {
             this.clock = clock;
             this.stable = stable;
             origins = new TreeSet<>(clock.replicas());
-            folds.within(clock).forEach(retired -> ofRetired.addAll(Folds.keysOf(retired)));
+            fold = TotalsFold.forDigest(folds.within(clock), stable);
+            fold.origins().forEach(retired -> ofRetired.addAll(Folds.keysOf(retired)));
             out.drainInto(bytes -> {
                 sha.update(bytes);
                 betweenSteps.run();
@@ -90,7 +95,7 @@ public final class Digest {
             out.truncate(0, 0);
             out.writeVarint(DataTypes.number(type));
             out.writeBytes(object.key().key());
-            if (!type.writeStable(object.state(), stable, origins, clock, out)) {
+            if (!type.writeStable(object.state(), stable, origins, clock, fold, out)) {
                 return;
             }
             out.drain();

@@ -16,6 +16,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
+import io.minidote.crdt.dots.TotalsFold;
 import io.minidote.transaction.Effect;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -336,6 +337,22 @@ public final class Slot implements Weighed {
             DataType<S, O, E> type, VectorClock stable, Quota quota) {
         var before = get(type);
         var after = before.isUnstable() ? before.stabilize(stable, quota) : before;
+        return after == before ? this : with(type, after);
+    }
+
+    /// See [Crdt#foldTotals(TotalsFold)].
+    public Slot foldTotals(TotalsFold fold) {
+        var folded = this;
+        for (var i = 0; i < size(); i++) {
+            folded = folded.foldTotals(type(i), fold);
+        }
+        return folded;
+    }
+
+    private <S extends Crdt<S, O, E>, O, E> Slot foldTotals(
+            DataType<S, O, E> type, TotalsFold fold) {
+        var before = get(type);
+        var after = before.foldTotals(fold);
         return after == before ? this : with(type, after);
     }
 

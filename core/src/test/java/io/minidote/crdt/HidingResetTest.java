@@ -12,6 +12,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.Images;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.dots.TotalsFold;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.HiddenTraces;
 import java.util.ArrayList;
@@ -206,7 +207,12 @@ class HidingResetTest {
             var out = new CausalWriter();
             var _ =
                     kind.type.writeStable(
-                            state, VectorClock.meet(clocks), Set.of(A), clocks.get(at), out);
+                            state,
+                            VectorClock.meet(clocks),
+                            Set.of(A),
+                            clocks.get(at),
+                            TotalsFold.NONE,
+                            out);
             return out.toBytes();
         }
 

@@ -11,6 +11,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.Images;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.dots.TotalsFold;
 import io.minidote.crdt.pieces.Description;
 import io.minidote.execution.Draft;
 import java.time.Duration;
@@ -332,7 +333,14 @@ final class Trial<S extends Crdt<S, O, E>, O, E> {
         var expected = new CausalWriter();
         type.writeState(rest, expected);
         var written = new CausalWriter();
-        var exists = type.writeStable(before, stable, Set.copyOf(IDS), stabilized.clock, written);
+        var exists =
+                type.writeStable(
+                        before,
+                        stable,
+                        Set.copyOf(IDS),
+                        stabilized.clock,
+                        TotalsFold.NONE,
+                        written);
         if (exists == rest.equals(type.empty()) || !written.toBytes().equals(expected.toBytes())) {
             throw failure(stabilized.id + " has another digest after it has dropped metadata");
         }

@@ -2,7 +2,6 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.membership.Upgrade;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
@@ -17,6 +16,7 @@ import io.minidote.crdt.ResettableCounter;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.execution.Parts;
 import io.minidote.membership.Membership;
+import io.minidote.membership.Upgrade;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;

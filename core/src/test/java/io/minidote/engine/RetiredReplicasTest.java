@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.Cluster.Machine;
@@ -9,11 +10,17 @@ import io.minidote.membership.Folds;
 import io.minidote.membership.Member;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
+import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.replica.Response;
 import io.minidote.state.Digest;
+import io.minidote.store.Layout;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Retired replicas leave next to nothing behind.
 class RetiredReplicasTest extends RemovalScenario {
@@ -84,7 +91,16 @@ class RetiredReplicasTest extends RemovalScenario {
         cluster.settle();
 
         assertThat(idleBytesPerSecond(cluster)).isLessThanOrEqualTo(idle + 10);
+        assertThat(a.ask(Input.Verify::new))
+                .isInstanceOfSatisfying(
+                        Response.Inspected.class,
+                        answer -> {
+                            var comparison = answer.status().comparison();
+                            assertThat(comparison.latest().orElseThrow().differences()).isEmpty();
+                            assertThat(comparison.sentBytes()).isLessThan(600);
+                        });
         for (var machine : cluster.machines.values()) {
+            assertThat(machine.view.read(COUNTER).totals().entries()).hasSize(1);
             var retired = membership(machine).retired().keySet();
             machine.step(new Input.Capture());
             assertThat(retired).hasSize(RETIRED);
@@ -99,6 +115,52 @@ class RetiredReplicasTest extends RemovalScenario {
                     .startsWith(
                             new ReplicaId("c", FIRST + RETIRED - 2),
                             new ReplicaId("c", FIRST + RETIRED - 3));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFoldedAndAnUnfoldedReplicaMergeTheirStates(boolean inPlace) {
+        var cluster = new Cluster("a", "b", "c");
+        var a = cluster.machine("a");
+        var b = cluster.machine("b");
+        var hasRoom = new AtomicBoolean(true);
+        cluster.layout = Layout.TINY.within(_ -> hasRoom.get());
+        run(cluster, Release.ANNOUNCED, "a", "b", "c");
+        cluster.machine("c").update(increment(100));
+        cluster.settle();
+        cluster.cutOff("c");
+        // b gets the mark, but no report that a has it.
+        cluster.fate =
+                message ->
+                        message.from().equals("a")
+                                        && !folds(a).marks().isEmpty()
+                                        && !(message.content() instanceof PeerMessage.Updates
+                                                || message.content() instanceof PeerMessage.Brief)
+                                ? List.of()
+                                : List.of(message);
+        forget(a, "c");
+        runUntil(cluster, () -> a.view.read(COUNTER).totals().hasFolded());
+        cluster.cut("a", "b");
+        cluster.fate = List::of;
+        a.update(increment(1));
+        b.update(increment(10));
+        a.prune();
+        b.prune();
+        cluster.deliverAll();
+        b.wanted.clear();
+        assertThat(b.view.read(COUNTER).totals().hasFolded()).isFalse();
+
+        hasRoom.set(!inPlace);
+        cluster.heal("a", "b");
+        cluster.settle();
+        cluster.settle();
+
+        assertThat(b.wanted).anyMatch(Action.OpenState.class::isInstance);
+        assertThat(a.replays.contains(false) || b.replays.contains(false)).isEqualTo(inPlace);
+        for (var machine : List.of(a, b)) {
+            assertThat(machine.value(COUNTER)).isEqualTo(111L);
+            assertThat(machine.view.read(COUNTER).totals().hasFolded()).isTrue();
         }
     }
 

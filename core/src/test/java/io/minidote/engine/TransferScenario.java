@@ -13,6 +13,7 @@ import io.minidote.engine.Cluster.Machine;
 import io.minidote.engine.Cluster.Message;
 import io.minidote.execution.StateMerge;
 import io.minidote.execution.WorkingState;
+import io.minidote.membership.Folds;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
@@ -127,7 +128,7 @@ abstract class TransferScenario {
     }
 
     static void merge(WorkingState state, VectorClock mine, View theirs) {
-        var merge = new StateMerge(state, theirs, null);
+        var merge = new StateMerge(state, theirs, null, () -> Folds.OfMerge.NONE);
         assertThat(merge.slice(mine, Long.MAX_VALUE, _ -> {})).isTrue();
         assertThat(merge.finish(MemoryLimit.NONE)).isEmpty();
     }

@@ -38,6 +38,7 @@ import io.minidote.crdt.json.JsonOperation;
 import io.minidote.image.ImageWriter;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
+import io.minidote.membership.Folds;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.Location;
@@ -147,7 +148,8 @@ class KeyMergeTest {
                             KEY,
                             Slot.EMPTY.with(type, state),
                             clock,
-                            Slot.EMPTY.with(type, other.state))
+                            Slot.EMPTY.with(type, other.state),
+                            Folds.OfMerge.NONE)
                     .get(type);
         }
     }

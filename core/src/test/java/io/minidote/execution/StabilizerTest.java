@@ -2,7 +2,6 @@ package io.minidote.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.membership.Folds;
 import com.sun.management.ThreadMXBean;
 import io.minidote.base.Bytes;
 import io.minidote.clock.Dot;
@@ -24,6 +23,7 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;
+import io.minidote.membership.Folds;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.state.DedupWindow;

@@ -91,7 +91,8 @@ public record Adjusted<V extends Weighed>(
 
     /// @param seen the increments its issuer had seen, and all of its own replica
     public Adjusted<V> assignOn(V value, List<OriginTotals.Base> seen, Stamp stamp) {
-        var added = new Assigned<>(stamp.time(), value, totals.relevant(seen));
+        var covered = TotalsFold.covered(seen, totals, stamp.seen());
+        var added = new Assigned<>(stamp.time(), value, totals.relevant(covered));
         return new Adjusted<>(assigned.withoutSeen(stamp).with(stamp.dot(), added), totals);
     }
 
@@ -140,6 +141,20 @@ public record Adjusted<V extends Weighed>(
     public Adjusted<V> withoutUndone(Set<ReplicaId> origins, VectorClock known) {
         var rest = totals.withoutUndone(origins, known);
         return rest == totals ? this : of(assigned, rest);
+    }
+
+    /// See `Crdt.foldTotals`.
+    public Adjusted<V> foldTotals(TotalsFold fold) {
+        var folded = fold.apply(totals);
+        return folded == totals
+                ? this
+                : of(
+                        assigned.map(value ->
+                                new Assigned<>(
+                                        value.packed(),
+                                        value.value(),
+                                        fold.apply(value.bases(), totals))),
+                        folded);
     }
 
     /// Of several assignments all but one are beaten.

@@ -32,6 +32,8 @@ import java.util.Set;
 /// not stable before every replica has it, so every replica that adds the increment still has its
 /// frame.
 ///
+/// The totals of retired replicas become a single one: see [TotalsFold].
+///
 /// There are many counters, and most are incremented at one replica only. A single [Entry]
 /// represents such a counter, without a list.
 public sealed interface OriginTotals extends Weighed {
@@ -184,6 +186,11 @@ public sealed interface OriginTotals extends Weighed {
                     && stable.contains(reset);
         }
 
+        /// Whether a replica with this clock has had this entry.
+        private boolean isKnownAt(VectorClock clock) {
+            return clock.get(origin) >= first || hasFolded();
+        }
+
         private Entry with(Undone furthest) {
             return furthest.equals(undone) ? this : new Entry(origin, first, last, total, furthest);
         }
@@ -196,6 +203,9 @@ public sealed interface OriginTotals extends Weighed {
         }
 
         private Entry merge(Entry other) {
+            if (origin.equals(TotalsFold.RETIRED)) {
+                return TotalsFold.merge(this, other);
+            }
             if (first != other.first) {
                 return first > other.first ? this : other;
             }
@@ -217,7 +227,8 @@ public sealed interface OriginTotals extends Weighed {
         }
     }
 
-    private static OriginTotals of(List<Entry> entries) {
+    /// @param entries in ascending order of origins
+    static OriginTotals of(List<Entry> entries) {
         return switch (entries.size()) {
             case 0 -> NONE;
             case 1 -> entries.getFirst();
@@ -245,6 +256,14 @@ public sealed interface OriginTotals extends Weighed {
     /// Whether some increment is not undone.
     default boolean live() {
         return this != NONE && FewElements.anyMatch(entries(), Entry::live);
+    }
+
+    /// Whether there is a [folded total][TotalsFold], undone or not.
+    default boolean hasFolded() {
+        if (this instanceof Entry only) {
+            return only.origin.equals(TotalsFold.RETIRED);
+        }
+        return !isEmpty() && entries().getFirst().hasFolded();
     }
 
     /// Whether the next increment of `origin` begins a frame.
@@ -356,7 +375,7 @@ public sealed interface OriginTotals extends Weighed {
         for (var of : seen) {
             bases.add(new Base(of.origin(), stamp.seen().get(of.origin()), of.total()));
         }
-        return without(bases, stamp.dot());
+        return without(TotalsFold.covered(bases, this, stamp.seen()), stamp.dot());
     }
 
     /// Undoes the increments that `bases` count.
@@ -380,6 +399,9 @@ public sealed interface OriginTotals extends Weighed {
     /// dropped if the other side's clock covers the frame's first dot, because an entry disappears
     /// only when it is dropped or replaced by a later frame. Then it can be dropped here, too: the
     /// reset that undid it was stable, so the other side had all increments of that frame.
+    ///
+    /// Both sides must have folded the same origins. A folded total that only one side has was
+    /// undone at the other.
     default OriginTotals merge(VectorClock mine, OriginTotals other, VectorClock theirs) {
         if (equals(other)) {
             return this;
@@ -401,7 +423,7 @@ public sealed interface OriginTotals extends Weighed {
             } else {
                 var entry = order < 0 ? here.get(a++) : there.get(b++);
                 var absentAt = order < 0 ? theirs : mine;
-                if (absentAt.get(entry.origin) < entry.first) {
+                if (!entry.isKnownAt(absentAt)) {
                     merged.add(entry);
                 }
             }
@@ -416,7 +438,7 @@ public sealed interface OriginTotals extends Weighed {
             var index = other.index(entry.origin);
             if (entry.live()
                     && (index < 0
-                            ? theirs.get(entry.origin) >= entry.first
+                            ? entry.isKnownAt(theirs)
                             : other.entries().get(index).undoes(entry))) {
                 return true;
             }
@@ -517,7 +539,7 @@ public sealed interface OriginTotals extends Weighed {
     }
 
     /// The index of `origin` in [#entries], or -1 minus its insertion point.
-    private int index(ReplicaId origin) {
+    default int index(ReplicaId origin) {
         var entries = entries();
         for (var i = 0; i < entries.size(); i++) {
             if (entries.get(i).origin.equals(origin)) {

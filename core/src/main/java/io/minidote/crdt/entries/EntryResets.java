@@ -9,7 +9,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the entries of an [EntryMap] that a reset must name, and those that it leaves.
@@ -148,6 +150,24 @@ public record EntryResets<K extends Comparable<K> & Weighed, V extends Weighed>(
             T start,
             BiFunction<T, List<EntryMap.Merged<K, V>>, T> apply) {
         return map.merge(EntryMap.empty(map.form), _ -> {}, rule, start, apply);
+    }
+
+    /// The same for a rule that changes only entries with totals.
+    ///
+    /// @param room see `Crdt.merge`
+    public <T> T changeTotals(
+            UnaryOperator<V> rule,
+            LongConsumer room,
+            T start,
+            BiFunction<T, List<EntryMap.Merged<K, V>>, T> apply) {
+        return needsNames() || !map.hidden.isEmpty()
+                ? map.merge(
+                        EntryMap.empty(map.form),
+                        room,
+                        (_, value) -> rule.apply(value),
+                        start,
+                        apply)
+                : start;
     }
 
     /// See [ResetIndex#places].

@@ -15,10 +15,13 @@ public record EntryWriter<K extends Comparable<K> & Weighed, V extends Weighed>(
         map.forEachByKey((key, value) -> writeEntry(key, value, out));
     }
 
-    /// The same for the map in which `change` has replaced the values that await stability.
+    /// The same for a map with changed values.
     ///
+    /// @param each changes all values. It leaves something of those that don't await stability
+    /// @param awaiting then changes those that have awaited stability
     /// @return whether that map has entries
-    public boolean write(UnaryOperator<V> change, CausalWriter out) {
+    public boolean write(UnaryOperator<V> each, UnaryOperator<V> awaiting, CausalWriter out) {
+        UnaryOperator<V> change = value -> awaiting.apply(each.apply(value));
         var left = new int[] {map.size()};
         map.waits
                 .waits()
@@ -44,7 +47,7 @@ public record EntryWriter<K extends Comparable<K> & Weighed, V extends Weighed>(
                     var rest =
                             map.awaitsStability().isEmpty()
                                             || map.form.awaitsStability(value).isEmpty()
-                                    ? value
+                                    ? each.apply(value)
                                     : change.apply(value);
                     if (!map.form.isNothing(key, rest)) {
                         writeEntry(key, rest, out);

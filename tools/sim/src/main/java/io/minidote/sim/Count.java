@@ -115,6 +115,7 @@ public enum Count {
     OUT_OF_MEMORY,
     EVICTED,
     TRACES_HIDDEN,
+    TOTALS_FOLDED,
     WRITES_HELD,
     ANSWER_LOST,
     STRONG_DECIDED,

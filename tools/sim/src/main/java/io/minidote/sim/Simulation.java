@@ -251,7 +251,11 @@ public final class Simulation {
             runFor(LAST_REPORTS_MICROS);
             awaitQuiet();
         }
-        run.tell(new Event.Ended(outcomes(), faultInjector.everyLinkWorks()));
+        var outcomes = outcomes();
+        run.tell(new Event.Ended(outcomes, faultInjector.everyLinkWorks()));
+        if (outcomes.stream().anyMatch(outcome -> FoldedTotals.areIn(outcome.view()))) {
+            run.tally.add(Count.TOTALS_FOLDED);
+        }
         if (run.setup.looksAtClocks() && faultInjector.everyLinkWorks()) {
             lookAtClocks();
         }
