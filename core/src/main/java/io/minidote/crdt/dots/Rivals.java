@@ -86,7 +86,7 @@ public final class Rivals {
     /// may still be reissued.
     ///
     /// Clients of the successor may have incremented between reissued increments. The sums show
-    /// whether they have.
+    /// whether they have. They also decide for a [folded total][TotalsFold], which has no dots.
     public static boolean sawAll(
             OriginTotals totals, List<OriginTotals.Seen> seen, Original original) {
         if (seen.stream().anyMatch(each -> original.past().sawUnsent(each.origin()))) {
@@ -95,13 +95,16 @@ public final class Rivals {
         var isCertain = true;
         for (var entry : totals.entries()) {
             if (entry.live()) {
-                if (!original.saw(new Dot(entry.origin(), entry.last()))) {
+                if (!entry.hasFolded() && !original.saw(new Dot(entry.origin(), entry.last()))) {
                     return false;
                 }
                 isCertain &= share(entry, 0, original) == Share.ALL;
             }
         }
-        return isCertain || Sums.compare(sum(totals.seen()), sum(seen)) == 0;
+        // The totals of a HyperLogLog are all 0, so that sum says nothing about a folded total.
+        var sum = sum(totals.seen());
+        return isCertain
+                || Sums.compare(sum, sum(seen)) == 0 && !(totals.hasFolded() && sum.equals(Sums.ZERO));
     }
 
     /// Whether the original had seen one of the increments that add to the visible assignment.
@@ -122,6 +125,9 @@ public final class Rivals {
     }
 
     private static Share share(OriginTotals.Entry entry, long after, Original original) {
+        if (entry.hasFolded()) {
+            return entry.live() ? Share.SOME : Share.NONE;
+        }
         var first = Math.max(entry.first(), Math.max(after, entry.undone().upTo()) + 1);
         return first > entry.last()
                 ? Share.NONE
