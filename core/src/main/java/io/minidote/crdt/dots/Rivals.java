@@ -104,7 +104,8 @@ public final class Rivals {
         // The totals of a HyperLogLog are all 0, so that sum says nothing about a folded total.
         var sum = sum(totals.seen());
         return isCertain
-                || Sums.compare(sum, sum(seen)) == 0 && !(totals.hasFolded() && sum.equals(Sums.ZERO));
+                || Sums.compare(sum, sum(seen)) == 0
+                        && !(totals.hasFolded() && sum.equals(Sums.ZERO));
     }
 
     /// Whether the original had seen one of the increments that add to the visible assignment.
