@@ -69,7 +69,7 @@ public final class FoldPass {
         return buckets.isEmpty() && large.isEmpty();
     }
 
-    /// Drops the announcements and runs of retired replicas, and begins a pass at the first key.
+    /// Drops the announcements of retired replicas, and begins a pass at the first key.
     ///
     /// @param retired all replicas with a stable mark
     /// @return whether the state has changed

@@ -52,14 +52,9 @@ public final class CommonPast {
     /// @param claimed the number of common events according to the identity check
     /// @param theirs the replica's runs in the data of the cluster
     /// @param membership in which the replica is retired
-    /// @param folds a mark of the replica may have removed its runs
-    public Bounds bounds(long claimed, RunHistory theirs, Membership membership, Folds folds) {
+    public Bounds bounds(long claimed, RunHistory theirs, Membership membership) {
         var cut = requireNonNull(membership.retired().get(replica)).at();
         var most = Math.max(cut, membership.reissued().getOrDefault(replica, 0L));
-        if (theirs.isEmpty()
-                && folds.marks().stream().anyMatch(mark -> mark.retired().equals(replica))) {
-            return new Bounds(Math.min(cut, claimed), Math.max(claimed, most));
-        }
         var own = new RunHistory(new ArrayList<>(runs));
         var theirsAreAll = theirs.runs().size() < RunHistory.MOST;
         long certain;

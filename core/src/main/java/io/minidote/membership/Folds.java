@@ -140,8 +140,9 @@ public record Folds(List<Mark> marks) {
         return numbers;
     }
 
-    /// The keys in [Upgrade#BUCKET] that go with a retired replica: its announcements and its runs.
+    /// The keys in [Upgrade#BUCKET] that go with a retired replica: its announcements. Its runs
+    /// stay, because a copy of its disk may return: see [CommonPast].
     public static List<Bytes> keysOf(ReplicaId retired) {
-        return List.of(Upgrade.key(retired).key(), RunHistory.key(retired).key());
+        return List.of(Upgrade.key(retired).key());
     }
 }

@@ -24,7 +24,6 @@ class CommonPastTest {
     /// The events of b on one disk.
     private static final class Volume {
         final List<Tagged<Transaction>> log = new ArrayList<>();
-        Folds folds = Folds.NONE;
 
         Volume write(int count) {
             for (var i = 0; i < count; i++) {
@@ -79,7 +78,7 @@ class CommonPastTest {
                             .forgotten(B)
                             .retired(B, cut, new Dot(A, 9))
                             .reissued(B, reissued);
-            return past.bounds(claimed, original.runs(cut), membership, folds);
+            return past.bounds(claimed, original.runs(cut), membership);
         }
     }
 
@@ -109,14 +108,6 @@ class CommonPastTest {
         var b = new Volume().start(1).write(30);
 
         assertThat(b.against(b, 10, 0, 0, 20)).isEqualTo(new Bounds(10, 20));
-    }
-
-    @Test
-    void nothingUpToTheCutIsDecidedOnceTheClusterHasDroppedTheRuns() {
-        var b = new Volume().start(1).write(30);
-        b.folds = new Folds(List.of(new Folds.Mark(0, B, new Dot(A, 10))));
-
-        assertThat(b.against(new Volume().write(10), 10, 0, 0, 0)).isEqualTo(new Bounds(0, 10));
     }
 
     @Test

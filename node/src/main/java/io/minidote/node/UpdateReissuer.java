@@ -2,7 +2,6 @@ package io.minidote.node;
 
 import io.minidote.clock.Dot;
 import io.minidote.runtime.ArchivedWrites;
-import io.minidote.membership.Folds;
 import java.util.concurrent.ArrayBlockingQueue;
 import io.minidote.replica.CallId;
 import java.util.function.Function;
@@ -233,16 +232,10 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         var past = new CommonPast(of);
         var _ = log.read(of, (archived, _) -> past.add(archived));
         var view = replica.view();
-        var bounds =
-                past.bounds(
-                        divergence.common(),
-                        RunHistory.read(view.read(RunHistory.key(of)).value()),
-                        view.membership(),
-                        Folds.of(view.read(Folds.KEY)));
-        // After a crash the runs may be gone. An earlier reissue shows that the proof was found.
-        return view.membership().reissued().containsKey(divergence.copy())
-                ? new CommonPast.Bounds(bounds.certain(), bounds.certain())
-                : bounds;
+        return past.bounds(
+                divergence.common(),
+                RunHistory.read(view.read(RunHistory.key(of)).value()),
+                view.membership());
     }
 
     /// The replicas whose updates are in the archive of `of`: itself, and earlier replicas that
