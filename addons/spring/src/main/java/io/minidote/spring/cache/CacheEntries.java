@@ -1,6 +1,5 @@
 package io.minidote.spring.cache;
 
-import io.minidote.api.NotDone;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;

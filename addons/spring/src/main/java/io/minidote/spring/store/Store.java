@@ -1,7 +1,6 @@
 package io.minidote.spring.store;
 
 import io.minidote.api.Minidote;
-import io.minidote.api.NotDone;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Deletions;
