@@ -527,3 +527,7 @@ return cjson.encode({1.5, -0.001, 0.0001, 99999999999999, 100000000000000, 12345
 return tostring(tonumber(" 007 ")), tonumber("999999999999999") % 1000, tonumber("9007199254740993") % 10, tostring(tonumber("12a"))
 --
 return string.format("%g %g %.3g %.3g %.2g %#g", 999999, 1000000, 1.5, 1.125, 100, 2)
+--
+local a = 0 return a, -0, -a
+--
+local a = -0 return a, 0, (function() return 0, -0 end)()

@@ -25,10 +25,25 @@ final class LocalScope {
     boolean usesMore;
     int loops;
 
+    /// The first zero among the constants of the function; null before it.
+    @Nullable Double zero;
+
     LocalScope(@Nullable LocalScope outer, Closure.Code code, int line) {
         this.outer = outer;
         this.code = code;
         this.line = line;
+    }
+
+    /// Lua 5.1 keeps equal constants of a function once, and 0 equals -0. So all zeros in a
+    /// function have the sign of its first one.
+    Double pooled(Double number) {
+        if (number != 0) {
+            return number;
+        }
+        if (zero == null) {
+            zero = number;
+        }
+        return zero;
     }
 
     void open() {

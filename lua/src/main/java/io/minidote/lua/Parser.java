@@ -331,10 +331,13 @@ final class Parser {
             return new Expression.Length(expression(UNARY_PRIORITY), lexer.lastLine);
         }
         if (accept(Kind.MINUS)) {
+            var zero = scope.zero;
             var operand = expression(UNARY_PRIORITY);
-            return operand instanceof Constant constant && constant.value instanceof Double number
-                    ? new Constant(Numbers.negate(number))
-                    : new Expression.Minus(operand, lexer.lastLine);
+            if (operand instanceof Constant constant && constant.value instanceof Double number) {
+                scope.zero = zero; // only the negated number becomes a constant
+                return new Constant(scope.pooled(Numbers.negate(number)));
+            }
+            return new Expression.Minus(operand, lexer.lastLine);
         }
         return simple();
     }
@@ -386,7 +389,7 @@ final class Parser {
     /// Takes a token that stands for a value.
     private Expression constant(Object value) {
         lexer.advance();
-        return new Constant(value);
+        return new Constant(value instanceof Double number ? scope.pooled(number) : value);
     }
 
     private Expression primary() {

@@ -105,12 +105,19 @@ class SameAsRedisTest {
                 var expected =
                         redis.run(SHOW + script + END)
                                 .replace("-ERR Error compiling script (new function): ", "-");
-                softly.assertThat(results.get(at)).as(script).isEqualTo(expected);
+                softly.assertThat(withoutAddresses(results.get(at)))
+                        .as(script)
+                        .isEqualTo(withoutAddresses(expected));
                 if (softly.errorsCollected().size() > MOST_DIFFERENCES) {
                     break;
                 }
             }
         }
         softly.assertAll();
+    }
+
+    /// The text of a table has its address, which differs in each run.
+    private static String withoutAddresses(String result) {
+        return result.replaceAll("table: 0x\\p{XDigit}+", "table: ADDRESS");
     }
 }
