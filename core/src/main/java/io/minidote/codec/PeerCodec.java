@@ -471,10 +471,10 @@ public final class PeerCodec {
 
     static PeerMessage.TimeOfDay readTimeOfDay(CausalReader in) {
         var clock = in.readTime().instant();
-        var agreed = in.readTime();
+        var agreed = in.readTime().instant();
         return new PeerMessage.TimeOfDay(
                 clock,
-                agreed.equals(HybridTime.ZERO) ? Optional.empty() : Optional.of(agreed.instant()));
+                agreed.equals(HybridTime.ZERO.instant()) ? Optional.empty() : Optional.of(agreed));
     }
 
     private static PeerMessage.AskForRights readAskForRights(CausalReader in) {
