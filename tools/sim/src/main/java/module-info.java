@@ -8,5 +8,7 @@ module io.minidote.sim {
 
     exports io.minidote.sim;
     exports io.minidote.sim.checker;
+    exports io.minidote.sim.cost;
     exports io.minidote.sim.disk;
+    exports io.minidote.sim.workload;
 }

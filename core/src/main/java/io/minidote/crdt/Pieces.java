@@ -207,7 +207,7 @@ public record Pieces<S, O>(BiConsumer<S, Sink> writer, Reader<O> reader) {
 
     /// Writes the pieces of a document that exists only as compact text.
     public static void writeJson(Bytes text, Sink sink) {
-        JsonDocumentType.JsonPieces.write(new TextValue(text), sink);
+        JsonDocument.JsonDocumentType.JsonPieces.write(new TextValue(text), sink);
     }
 
     static long number(Bytes word) {

@@ -9,12 +9,15 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.StringValue.Effect;
+import io.minidote.crdt.StringValue.Operation;
 import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.Beaten;
 import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.MixedSum;
 import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.dots.Original;
+import io.minidote.crdt.dots.Rivals;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Sums;
 import io.minidote.crdt.dots.TotalsFold;
@@ -474,5 +477,68 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
     /// The least rank of an edit that comes after all edits of this string.
     public long nextRank() {
         return edits.nextRank();
+    }
+
+    /// The rules of [Crdt#again] for a string.
+    static final class StringReissue {
+
+        private final StringValue string;
+        private final Original original;
+
+        StringReissue(StringValue string, Original original) {
+            this.string = string;
+            this.original = original;
+        }
+
+        /// An increment is not checked against the present value, as a concurrent one is not.
+        Prepared<Effect> of(Effect effect) {
+            var begins = string.adjusted().totals().begins(original.self());
+            return switch (effect) {
+                case Effect.Increment(var n, _) -> Prepared.as(new Effect.Increment(n, begins));
+                case Effect.IncrementDecimal(var n, _) ->
+                        Prepared.as(new Effect.IncrementDecimal(n, begins));
+                case Effect.Assign assign -> assign(assign);
+                case Effect.Reset(var seen) -> reset(seen);
+                case Effect.Edited(var edit, _, var bases) -> {
+                    var seen =
+                            bases.stream()
+                                    .map(base -> new OriginTotals.Seen(base.origin(), base.total()))
+                                    .toList();
+                    if (!sawAllChanges(seen)) {
+                        original.note("it is applied after concurrent edits or increments");
+                    }
+                    yield string.prepare(edit, original.self());
+                }
+            };
+        }
+
+        private Prepared<Effect> assign(Effect.Assign assign) {
+            if (!Rivals.isNewest(
+                    string.adjusted().assigned(), original, Adjusted.Assigned::value)) {
+                return Prepared.nothing();
+            }
+            return sawAllChanges(assign.seen())
+                    ? Prepared.as(string.assigning(assign.bytes()))
+                    : Prepared.refused(Rivals.UNSEEN);
+        }
+
+        private boolean sawAllChanges(List<OriginTotals.Seen> seen) {
+            return !string.edits().hasOthers(original::saw)
+                    && Rivals.sawAll(string.adjusted().totals(), seen, original);
+        }
+
+        private Prepared<Effect> reset(List<OriginTotals.Seen> seen) {
+            var adjusted = string.adjusted();
+            var shown = DotFun.newest(adjusted.assigned()).orElse(null);
+            var verdict = Rivals.reset(adjusted, shown, seen, original);
+            var hasUnseenEdits = string.edits().hasOthers(original::saw);
+            if (!hasUnseenEdits && (verdict == Rivals.Verdict.REISSUE || !adjusted.exists())) {
+                return string.prepare(new Operation.Reset(), original.self());
+            }
+            return verdict == Rivals.Verdict.SKIP
+                            && !string.edits().hasOthers(dot -> !original.saw(dot))
+                    ? Prepared.nothing()
+                    : Prepared.refused(Rivals.UNSEEN);
+        }
     }
 }

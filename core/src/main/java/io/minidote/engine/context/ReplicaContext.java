@@ -58,7 +58,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 
 /// The context that the handlers of one replica share: its identity, data and peers, its
-/// [Lifecycle] and its [ReplicaTime].
+/// [ReplicaLifecycle] and its [ReplicaTime].
 public final class ReplicaContext {
 
     public final ReplicaId self;
@@ -70,7 +70,7 @@ public final class ReplicaContext {
     public final Stability stability;
     public final DirectDependencies directDependencies;
     public final ReplicaTime time;
-    public final Lifecycle lifecycle = new Lifecycle(this);
+    public final ReplicaLifecycle lifecycle = new ReplicaLifecycle(this);
     public final Outbox outbox;
     public final JoinDecision joinDecision;
     public final RemovalDecision removalDecision;

@@ -15,6 +15,7 @@ import io.minidote.replica.Intent;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.P8Available;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.random.Workload;
 import io.minidote.state.MemoryLimit;
 import java.time.Duration;
 import java.util.List;

@@ -9,6 +9,7 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.random.Workload;
 import io.minidote.state.Location;
 import io.minidote.state.StrongRule;
 import java.time.Duration;

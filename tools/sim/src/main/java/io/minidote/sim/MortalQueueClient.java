@@ -5,10 +5,10 @@ import io.minidote.clock.VectorClock;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
-import io.minidote.sim.checker.Decision;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.MortalQueue;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.workload.Decision;
 import java.time.Duration;
 import java.util.List;
 

@@ -23,7 +23,7 @@ import io.minidote.replica.Input.FetchFailed.Cause;
 import io.minidote.replica.MergePlan;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
-import io.minidote.sim.checker.Stock;
+import io.minidote.sim.workload.Stock;
 import io.minidote.state.Digest;
 import io.minidote.state.LogTimes;
 import io.minidote.state.Objects;

@@ -11,6 +11,7 @@ import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.random.BoardChanges;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.random.Workload;
 import io.minidote.sim.time.DriftingClock;
 import io.minidote.state.MemoryLimit;
 import java.time.Duration;

@@ -19,7 +19,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.BrokenReplicas.Broken;
-import io.minidote.sim.checker.Journal;
+import io.minidote.sim.workload.Journal;
 import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -7,7 +7,7 @@ import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Checkers;
-import io.minidote.sim.checker.Mark;
+import io.minidote.sim.workload.Mark;
 import io.minidote.state.StablePoint;
 import io.minidote.state.View;
 import java.util.List;

@@ -31,7 +31,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Again;
 import io.minidote.sim.BrokenReplicas.Broken;
-import io.minidote.sim.checker.Mark;
+import io.minidote.sim.workload.Mark;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;

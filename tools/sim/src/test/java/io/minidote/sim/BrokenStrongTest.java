@@ -13,7 +13,7 @@ import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Broken;
-import io.minidote.sim.checker.Decision;
+import io.minidote.sim.workload.Decision;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.strong.GroupEntry;

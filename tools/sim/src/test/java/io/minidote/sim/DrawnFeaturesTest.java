@@ -10,7 +10,7 @@ import io.minidote.move.MoveIntent;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.sim.BrokenReplicas.Broken;
-import io.minidote.sim.checker.Decision;
+import io.minidote.sim.workload.Decision;
 import io.minidote.state.Location;
 import io.minidote.state.StablePoint;
 import java.io.IOException;

@@ -7,6 +7,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.replica.Response;
+import io.minidote.sim.workload.Contested;
 import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.Status;
+import io.minidote.sim.workload.Contested;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;

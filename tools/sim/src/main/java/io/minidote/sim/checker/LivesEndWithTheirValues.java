@@ -6,6 +6,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.sim.workload.Mayfly;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
 import java.util.Comparator;

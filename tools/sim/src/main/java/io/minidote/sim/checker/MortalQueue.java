@@ -10,6 +10,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Writing;
+import io.minidote.sim.workload.Decision;
 import io.minidote.state.Location;
 import io.minidote.state.View;
 import java.util.List;

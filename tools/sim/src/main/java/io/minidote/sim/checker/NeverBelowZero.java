@@ -1,6 +1,7 @@
 package io.minidote.sim.checker;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.sim.workload.Stock;
 import io.minidote.state.View;
 
 /// A bounded counter is never below zero, at any replica, and neither is what one replica may spend

@@ -8,6 +8,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.json.JsonValue;
+import io.minidote.sim.workload.Cart;
 import io.minidote.state.View;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;

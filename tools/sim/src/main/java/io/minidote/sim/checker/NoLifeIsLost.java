@@ -1,6 +1,7 @@
 package io.minidote.sim.checker;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.sim.workload.Mayfly;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
 

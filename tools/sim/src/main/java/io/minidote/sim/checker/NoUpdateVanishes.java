@@ -11,6 +11,7 @@ import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.PathStep;
 import io.minidote.json.JsonValue;
 import io.minidote.replica.Status;
+import io.minidote.sim.workload.Board;
 import io.minidote.state.LostWrite;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;

@@ -11,6 +11,7 @@ import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
+import io.minidote.sim.workload.Mortal;
 import io.minidote.state.StrongFact;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;

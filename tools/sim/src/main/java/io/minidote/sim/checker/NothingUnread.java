@@ -7,6 +7,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StreamEntry;
 import io.minidote.crdt.StreamId;
+import io.minidote.sim.workload.Journal;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
 import java.util.HashMap;

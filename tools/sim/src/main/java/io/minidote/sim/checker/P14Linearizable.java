@@ -3,6 +3,7 @@ package io.minidote.sim.checker;
 import io.minidote.base.Bytes;
 import io.minidote.clock.VectorClock;
 import io.minidote.history.judge.Linearizability;
+import io.minidote.sim.workload.Decision;
 import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -5,6 +5,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.CopyRule;
 import io.minidote.replica.Response;
+import io.minidote.sim.workload.Pile;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;

@@ -7,6 +7,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.replica.Response;
+import io.minidote.sim.workload.Mark;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -7,6 +7,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.RequestId;
 import io.minidote.replica.Response;
+import io.minidote.sim.workload.Mark;
 import io.minidote.state.View;
 import io.minidote.transaction.RequestRecord;
 import io.minidote.transaction.Transaction;

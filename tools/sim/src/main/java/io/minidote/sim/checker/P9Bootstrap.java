@@ -3,6 +3,7 @@ package io.minidote.sim.checker;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Response;
+import io.minidote.sim.workload.Mark;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
 import java.util.ArrayList;

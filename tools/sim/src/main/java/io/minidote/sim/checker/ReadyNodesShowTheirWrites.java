@@ -5,6 +5,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.replica.Response;
+import io.minidote.sim.workload.Mark;
 import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.HashMap;

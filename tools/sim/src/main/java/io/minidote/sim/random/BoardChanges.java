@@ -9,7 +9,7 @@ import io.minidote.json.JsonText;
 import io.minidote.json.JsonValue;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
-import io.minidote.sim.checker.Board;
+import io.minidote.sim.workload.Board;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.cost;
 
 import java.util.Locale;
 

@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 ///
 /// Four conditions restrict a complete replica, and can pass: the [IdentityCheck] after a start, a
 /// [catch-up][#beginCatchUp], a [repetition][#reissuing], and an [expulsion][#expelled].
-public final class Lifecycle {
+public final class ReplicaLifecycle {
 
     private final ReplicaContext context;
 
@@ -37,7 +37,7 @@ public final class Lifecycle {
     /// The latest step of the life, in words for the operator.
     private String progress = "starting";
 
-    Lifecycle(ReplicaContext context) {
+    ReplicaLifecycle(ReplicaContext context) {
         this.context = context;
     }
 

@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.random;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
@@ -13,13 +13,11 @@ import io.minidote.crdt.ResettableCounter;
 import io.minidote.crdt.Syntax;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
-import io.minidote.sim.checker.Cart;
-import io.minidote.sim.checker.Contested;
-import io.minidote.sim.checker.Mark;
-import io.minidote.sim.checker.Mortal;
-import io.minidote.sim.random.Chance;
-import io.minidote.sim.random.DocumentChanges;
 import io.minidote.sim.time.DriftingClock;
+import io.minidote.sim.workload.Cart;
+import io.minidote.sim.workload.Contested;
+import io.minidote.sim.workload.Mark;
+import io.minidote.sim.workload.Mortal;
 import io.minidote.transaction.Announcement;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,10 +27,10 @@ import java.util.stream.IntStream;
 
 /// The requests of clients: any operation of any type in the catalogue on a few keys, so that
 /// replicas conflict, and marks that the checkers recognise.
-final class Workload {
+public final class Workload {
 
     /// The bucket whose keys a cache may evict.
-    static final Bytes EVICTABLE = Bytes.of("1");
+    public static final Bytes EVICTABLE = Bytes.of("1");
 
     private static final List<Bytes> BUCKETS = List.of(Bytes.of("0"), EVICTABLE);
     private static final List<Bytes> KEYS = List.of(Bytes.of("x"), Bytes.of("y"));
@@ -68,7 +66,7 @@ final class Workload {
     private int turns;
 
     /// @param clock a clock that belongs to no node
-    Workload(
+    public Workload(
             Chance chance,
             DriftingClock clock,
             boolean hasDocuments,
@@ -80,7 +78,7 @@ final class Workload {
     }
 
     /// A new mark, used once.
-    Mark mark() {
+    public Mark mark() {
         var sets = new ArrayList<>(List.of(Mark.ALL));
         for (var other : Mark.OTHERS) {
             if (chance.percent(60)) {
@@ -96,12 +94,12 @@ final class Workload {
     }
 
     /// Marks of recent updates.
-    List<Mark> recent() {
+    public List<Mark> recent() {
         return List.copyOf(recent);
     }
 
     /// A transaction with a few changes that leaves these marks, and sometimes publishes a message.
-    Intent intent(List<Mark> marks) {
+    public Intent intent(List<Mark> marks) {
         var changes = withFurther.apply(changes(marks));
         return marks.isEmpty() || chance.percent(60) ? changes : telling(marks, changes);
     }
@@ -147,14 +145,14 @@ final class Workload {
     }
 
     /// An addition to the cart, or any change of a document that other clients change as well.
-    Intent document() {
+    public Intent document() {
         return chance.percent(15)
                 ? Change.all(Cart.add("i" + ++items, chance.percent(30)))
                 : DocumentChanges.intent(key(JsonDocument.TYPE), chance.below(Integer.MAX_VALUE));
     }
 
     /// An intent that reads and changes objects, and then refuses.
-    Intent refused(List<Mark> marks) {
+    public Intent refused(List<Mark> marks) {
         var intent = intent(marks);
         return writing -> {
             intent.on(writing);
@@ -163,7 +161,7 @@ final class Workload {
     }
 
     /// The key of an object that other clients change as well.
-    Key<?, ?, ?> key() {
+    public Key<?, ?, ?> key() {
         return key(chance.pick(DRAWN).type());
     }
 

@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.cost;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;

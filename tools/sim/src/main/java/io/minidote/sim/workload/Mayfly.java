@@ -1,4 +1,4 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.workload;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
@@ -96,24 +96,24 @@ public enum Mayfly {
         };
     }
 
-    boolean exists(View view) {
+    public boolean exists(View view) {
         return exists(of(view));
     }
 
     /// Empty where there is none.
-    Bytes value(View view) {
+    public Bytes value(View view) {
         return string(of(view)).value();
     }
 
     /// When it expires; nothing where it never does.
-    OptionalLong due(View view) {
+    public OptionalLong due(View view) {
         return inField
                 ? view.read(MAP).get(new Field<>(named(), Expiry.TYPE)).due()
                 : view.read(new Key<>(BUCKET, named(), Expiry.TYPE)).due();
     }
 
     /// What an effect assigns to it; empty where it does something else.
-    Bytes assigned(Key<?, ?, ?> key, Object effect) {
+    public Bytes assigned(Key<?, ?, ?> key, Object effect) {
         return switch (effect) {
             case StringValue.Effect.Assign(var bytes, _) when !inField && key.equals(string()) ->
                     bytes;

@@ -1,4 +1,4 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.workload;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
@@ -19,12 +19,12 @@ public final class Cart {
             new Key<>(Bytes.of("carts"), Bytes.of("cart"), JsonDocument.TYPE);
 
     /// A set that gets the same items in the same transactions.
-    static final Key<AddWinsSet, AddWinsSet.Operation, AddWinsSet.Operation> RECEIPTS =
+    public static final Key<AddWinsSet, AddWinsSet.Operation, AddWinsSet.Operation> RECEIPTS =
             new Key<>(KEY.bucket(), Bytes.of("receipts"), AddWinsSet.TYPE);
 
-    static final JsonPlace ITEMS = JsonPlace.ROOT.member(Bytes.of("items"));
-    static final JsonPlace NAMES = JsonPlace.ROOT.member(Bytes.of("names"));
-    static final JsonPlace COUNT = JsonPlace.ROOT.member(Bytes.of("n"));
+    public static final JsonPlace ITEMS = JsonPlace.ROOT.member(Bytes.of("items"));
+    public static final JsonPlace NAMES = JsonPlace.ROOT.member(Bytes.of("names"));
+    public static final JsonPlace COUNT = JsonPlace.ROOT.member(Bytes.of("n"));
 
     private static final JsonText EMPTY = JsonText.of("{\"items\":[],\"names\":{},\"n\":0}");
 

@@ -1,4 +1,4 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.workload;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
@@ -26,7 +26,7 @@ public record Mortal(Kind kind, long number) {
     /// After so many milliseconds there is a new one, numbered by the time of day.
     public static final long NEW_EVERY = 200;
 
-    static final Bytes BUCKET = Bytes.of("mortal");
+    public static final Bytes BUCKET = Bytes.of("mortal");
 
     private static final Key<
                     RecursiveResetMap, RecursiveResetMap.Operation, RecursiveResetMap.Effect>
@@ -37,7 +37,7 @@ public record Mortal(Kind kind, long number) {
     }
 
     /// What a change of a key, or of a field of the map, is about.
-    static Optional<Mortal> of(Key<?, ?, ?> key, Optional<Bytes> field) {
+    public static Optional<Mortal> of(Key<?, ?, ?> key, Optional<Bytes> field) {
         if (!key.bucket().equals(BUCKET)) {
             return Optional.empty();
         }

@@ -1,4 +1,4 @@
-package io.minidote.sim;
+package io.minidote.sim.cost;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;

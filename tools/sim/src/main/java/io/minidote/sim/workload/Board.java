@@ -1,4 +1,4 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.workload;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.JsonDocument;

@@ -1,4 +1,4 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.workload;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.EntryStream;
@@ -16,7 +16,7 @@ public final class Journal {
     public static final Key<EntryStream, StreamOperation, StreamEffect> ENTRIES =
             new Key<>(Bytes.of("journal"), Bytes.of("entries"), EntryStream.TYPE);
 
-    static final Bytes GROUP = Bytes.of("group");
+    public static final Bytes GROUP = Bytes.of("group");
 
     /// So many entries stay when some are removed.
     private static final int KEPT = 12;

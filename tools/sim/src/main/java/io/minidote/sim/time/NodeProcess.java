@@ -1,11 +1,11 @@
-package io.minidote.sim;
+package io.minidote.sim.time;
 
 import io.minidote.replica.Input;
 import java.util.ArrayList;
 import java.util.List;
 
 /// The process of a node. While it is frozen, its work waits.
-final class NodeProcess {
+public final class NodeProcess {
 
     private final List<Runnable> waiting = new ArrayList<>();
 
@@ -14,16 +14,16 @@ final class NodeProcess {
 
     private boolean isFrozen;
 
-    boolean isFrozen() {
+    public boolean isFrozen() {
         return isFrozen;
     }
 
-    void freeze() {
+    public void freeze() {
         isFrozen = true;
     }
 
     /// Runs the work that has waited, in its order.
-    void thaw() {
+    public void thaw() {
         isFrozen = false;
         var due = List.copyOf(waiting);
         waiting.clear();
@@ -31,7 +31,7 @@ final class NodeProcess {
     }
 
     /// Runs work now, or after the freeze.
-    void run(Runnable work) {
+    public void run(Runnable work) {
         if (isFrozen) {
             waiting.add(work);
         } else {
@@ -39,17 +39,17 @@ final class NodeProcess {
         }
     }
 
-    void addUrgent(Input input) {
+    public void addUrgent(Input input) {
         urgent.add(input);
     }
 
-    void moveUrgentTo(List<Input> inputs) {
+    public void moveUrgentTo(List<Input> inputs) {
         inputs.addAll(urgent);
         urgent.clear();
     }
 
     /// The work that has waited finds the node down.
-    void end() {
+    public void end() {
         urgent.clear();
         thaw();
     }

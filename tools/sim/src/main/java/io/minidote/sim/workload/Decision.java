@@ -1,4 +1,4 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.workload;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Crdt;
@@ -25,11 +25,11 @@ public record Decision(Kind kind, String token) {
     public static final Bytes BUCKET = Bytes.of("decided");
     public static final StrongRule RULE = new StrongRule(BUCKET, Bytes.of("strong:*"));
 
-    static final Key<Sequence, Sequence.Operation, Sequence.Effect> QUEUE =
+    public static final Key<Sequence, Sequence.Operation, Sequence.Effect> QUEUE =
             key("strong:queue", Sequence.TYPE);
 
     /// Each pop adds its element to this causal set.
-    static final Key<GrowOnlySet, GrowOnlySet.Operation, GrowOnlySet.Operation> TAKEN =
+    public static final Key<GrowOnlySet, GrowOnlySet.Operation, GrowOnlySet.Operation> TAKEN =
             key("taken", GrowOnlySet.TYPE);
 
     public enum Kind {
@@ -59,7 +59,7 @@ public record Decision(Kind kind, String token) {
         return key("strong:count:" + era, StringValue.TYPE);
     }
 
-    static Key<StringValue, StringValue.Operation, StringValue.Effect> copy(String era) {
+    public static Key<StringValue, StringValue.Operation, StringValue.Effect> copy(String era) {
         return key("copy:" + era, StringValue.TYPE);
     }
 

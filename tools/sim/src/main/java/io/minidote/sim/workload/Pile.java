@@ -1,4 +1,4 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.workload;
 
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
@@ -22,11 +22,11 @@ public final class Pile {
 
     private static final Bytes BUCKET = Bytes.of("pile");
 
-    static final Key<AddWinsSet, Operation, Operation> THERE = set("there");
+    public static final Key<AddWinsSet, Operation, Operation> THERE = set("there");
     private static final Key<AddWinsSet, Operation, Operation> TAKERS = set("takers");
 
     /// A client has taken an element.
-    record Taken(Bytes element, Bytes taker) {}
+    public record Taken(Bytes element, Bytes taker) {}
 
     private Pile() {}
 
@@ -54,7 +54,7 @@ public final class Pile {
     }
 
     /// What a transaction has taken, if that is what it did.
-    static Optional<Taken> taken(Tagged<Transaction> tagged) {
+    public static Optional<Taken> taken(Tagged<Transaction> tagged) {
         if (!(tagged.payload() instanceof Transaction.Changes(var effects, _, _, _))) {
             return Optional.empty();
         }

@@ -1,4 +1,4 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.workload;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
@@ -17,11 +17,11 @@ public final class Contested {
     public static final Key<AddWinsSet, AddWinsSet.Operation, AddWinsSet.Operation> SET =
             new Key<>(BUCKET, Bytes.of("set"), AddWinsSet.TYPE);
 
-    static final Key<Deletions, Deletions.Operation, Deletions.Operation> DELETIONS =
+    public static final Key<Deletions, Deletions.Operation, Deletions.Operation> DELETIONS =
             new Key<>(BUCKET, SET.key(), Deletions.TYPE);
 
     /// Clients assign to it, and the newest value wins.
-    static final Key<StringValue, StringValue.Operation, StringValue.Effect> STRING =
+    public static final Key<StringValue, StringValue.Operation, StringValue.Effect> STRING =
             new Key<>(BUCKET, Bytes.of("string"), StringValue.TYPE);
 
     private Contested() {}

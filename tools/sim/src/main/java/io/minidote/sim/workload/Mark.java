@@ -1,4 +1,4 @@
-package io.minidote.sim.checker;
+package io.minidote.sim.workload;
 
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
@@ -48,12 +48,12 @@ public record Mark(Bytes element, List<Bytes> sets) {
     }
 
     /// How many marks a view's counter has counted.
-    static long total(View view) {
+    public static long total(View view) {
         return ((Number) view.read(counter()).value()).longValue();
     }
 
     /// The sets that marks are put into, by name, as a view has them.
-    static Map<Bytes, AddWinsSet> sets(View view) {
+    public static Map<Bytes, AddWinsSet> sets(View view) {
         var sets = new HashMap<Bytes, AddWinsSet>(); // never iterated
         sets.put(ALL, view.read(set(ALL)));
         OTHERS.forEach(name -> sets.put(name, view.read(set(name))));
@@ -61,7 +61,7 @@ public record Mark(Bytes element, List<Bytes> sets) {
     }
 
     /// In how many of its sets it is.
-    int places(Map<Bytes, AddWinsSet> all) {
+    public int places(Map<Bytes, AddWinsSet> all) {
         var places = 0;
         for (var name : sets) {
             if (all.getOrDefault(name, AddWinsSet.EMPTY).contains(element)) {
