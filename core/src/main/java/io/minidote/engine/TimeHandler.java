@@ -14,10 +14,15 @@ import java.util.Optional;
 /// Passes the clocks of members to the [MachineClocks], and updates the [StoredCorrection].
 final class TimeHandler {
 
+    /// A correction is stored when this number of looks in a row has found it. If all clocks are set
+    /// together, each is outvoted until the next reports.
+    private static final int LOOKS = 3;
+
     private final ReplicaContext context;
     private final Writer writer;
 
     private Instant nextLook = Instant.EPOCH;
+    private int differingLooks;
 
     TimeHandler(ReplicaContext context, Writer writer) {
         this.context = context;
@@ -52,7 +57,9 @@ final class TimeHandler {
         }
         var wanted = isAhead ? clocks.correction() : Duration.ZERO;
         var node = context.self.name();
-        if (MachineClocks.isFar(wanted.minus(StoredCorrection.read(context.state, node)))) {
+        var differs = MachineClocks.isFar(wanted.minus(StoredCorrection.read(context.state, node)));
+        differingLooks = differs ? differingLooks + 1 : 0;
+        if (differingLooks >= LOOKS) {
             var _ = writer.issue(StoredCorrection.assignment(node, wanted)); // or at the next look
         }
     }

@@ -132,7 +132,7 @@ public final class P8Available extends Checker {
                         check(true, "%s answered", at);
                     }
                 }
-                if (serves(response)) {
+                if (serves(response) && request.kind() != Event.Kind.AGAIN) {
                     serving.add(at);
                 }
                 if (serves(response) && !forgotten.contains(at)) {
