@@ -201,6 +201,20 @@ class IdentityCheckTest {
         assertThat(a.startOver).isFalse();
     }
 
+    @Test
+    void aDiskFromTheFirstRunIsNoticedToo() {
+        var disk = List.copyOf(a.log);
+        cluster.machine("b").update(add("received"));
+        pass(2_000);
+        a.log.clear();
+        a.log.addAll(disk);
+        a.synced = disk.size();
+        restartAndCheck();
+        cluster.settle();
+        assertThat(a.renew).isTrue();
+        assertThat(a.startOver).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {1, 20})
     void itsWritesWithoutALinkAreAFork(int starts) {

@@ -396,11 +396,15 @@ public final class ReplicaContext {
 
     // --- identity
 
-    /// Whether a peer has yet to report which runs of this replica it knows.
+    /// Whether a peer has yet to report which runs of this replica it knows. At its first restart a
+    /// replica has no runs, but still needs the number of events that it has reported.
     public boolean compares(ReplicaId peer) {
-        return identityCheck.isUncompared(peer)
-                && (accepts(peer) || !membership().contains(peer))
-                && !runs().isEmpty();
+        if (!identityCheck.isUncompared(peer)) {
+            return false;
+        }
+        return runs().isEmpty()
+                ? identityCheck.isRunUnannounced() && Capability.RETURNED_FLOORS.isIn(state.level())
+                : accepts(peer) || !membership().contains(peer);
     }
 
     /// Whether no data is sent to a peer yet, because this replica may be a copy.

@@ -39,6 +39,9 @@ final class RolledBackVolumes {
     private final Operator operator;
     private final Chance chance;
 
+    /// A replica waits for its reported events only if its data has the format level for that.
+    private int levelOfSnapshot;
+
     RolledBackVolumes(
             Run run, Nodes nodes, Network network, Operator operator, List<Session> sessions) {
         this.network = network;
@@ -93,6 +96,7 @@ final class RolledBackVolumes {
             var replica = node.self();
             var copy = node.disk().copy(chance.seed());
             var saved = node.durable();
+            levelOfSnapshot = node.published().level();
             later(() -> rollBack(node, replica, copy, saved));
         } else {
             later(this::takeSnapshot);
@@ -129,6 +133,7 @@ final class RolledBackVolumes {
     private boolean hasOnlyReceived(SimulatedNode node, VectorClock saved) {
         var issued = saved.get(node.self());
         return node.isUp()
+                && Capability.RETURNED_FLOORS.isIn(levelOfSnapshot)
                 && node.durable().get(node.self()) == issued
                 && nodes.stream()
                         .map(SimulatedNode::published)
