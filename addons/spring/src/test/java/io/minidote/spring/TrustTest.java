@@ -21,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Gatherers;
@@ -195,6 +196,42 @@ class TrustTest {
                         .startsWith("HTTP/1.1 403");
             }
         });
+    }
+
+    /// Without a password, each client has all rights.
+    @Test
+    void noScriptOrRouteActsAsABackupOrARestore() {
+        program.run(context -> {
+            var db = context.getBean(Minidote.class);
+            var secret = secret(context);
+            db.string("0", "tea").assign("planted");
+            try (var redis = new Client(context)) {
+                var data = redis.export().getLast().get(3);
+                var restore = new String[] {"MINIDOTE.IMPORT", "spring-sessions", "tea", "0", data};
+                redis.call(List.of("EVAL", Client.SCRIPT, "0"), restore);
+                redis.call(List.of("FCALL", "any", "0"), restore);
+                assertThat(db.keys("spring-sessions", "")).isEmpty();
+
+                var escaped =
+                        HexFormat.of().withPrefix("\\\\x").formatHex(data.getBytes(ISO_8859_1));
+                for (var bucket : List.of("spring-sessions", "open")) {
+                    var line = "MINIDOTE.IMPORT %s tea 0 \\\"%s\\\"".formatted(bucket, escaped);
+                    commands(context, line, "MINIDOTE.ONCE " + bucket + " " + line);
+                    assertThat(db.keys(bucket, "")).hasSize(bucket.equals("open") ? 1 : 0);
+                }
+                assertThat(commands(context, "MINIDOTE.EXPORT BEGIN", "MINIDOTE.EXPORT NEXT"))
+                        .contains("tea")
+                        .doesNotContain(KEYS);
+                assertThat(commands(context, "MINIDOTE.MOVE SHARED 100000")).contains("NOPERM");
+                redis.export();
+                assertThat(redis.received).contains(secret);
+            }
+        });
+    }
+
+    private static String commands(ApplicationContext context, String... lines) throws IOException {
+        var body = "{\"commands\": [\"" + String.join("\", \"", lines) + "\"]}";
+        return http(context, "POST /v1/commands", body);
     }
 
     @Test

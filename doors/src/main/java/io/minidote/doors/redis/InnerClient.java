@@ -54,6 +54,7 @@ public final class InnerClient implements AutoCloseable {
 
     private Connection open(Function<Channel, Connection> connections) {
         var opened = connections.apply(channel);
+        opened.clientInfo().isInner = true;
         channel.pipeline().addLast(opened).fireChannelActive();
         return opened;
     }

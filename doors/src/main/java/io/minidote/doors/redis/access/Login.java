@@ -44,6 +44,11 @@ public final class Login extends UserRights {
         return clientInfo.nameAsReader();
     }
 
+    @Override
+    public boolean isInner() {
+        return clientInfo.isInner;
+    }
+
     public void as(Bytes name) {
         become(name);
         clientInfo.user = name.text();

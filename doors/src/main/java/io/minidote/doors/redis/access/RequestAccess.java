@@ -7,7 +7,6 @@ import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.users.Access;
 import io.minidote.doors.users.Access.ChannelUse;
 import io.minidote.doors.users.StarterData;
-import io.minidote.doors.users.User;
 import io.minidote.doors.users.Users;
 import io.minidote.state.Location;
 import java.util.ArrayList;
@@ -47,13 +46,13 @@ public record RequestAccess(Command asked, Request request) implements Access {
         return channels == null ? List.of() : channels.ofWords().apply(request.from(0));
     }
 
-    /// Whether a command would write data of the Spring starter that this user may not.
-    static boolean forgesStarterData(Command command, Request request, User user) {
+    /// Whether a command would write data of the Spring starter that its client may not.
+    static boolean forgesStarterData(Command command, Request request, boolean mayRestore) {
         if (command.keys().bucketBefore() == 0
                 || command.changing().isEmpty()
                 || command.reading().isPresent()
                 || request.size() < 3
-                || command.has(Trait.OF_TOOLS) && user.mayEverything()) {
+                || command.has(Trait.OF_TOOLS) && mayRestore) {
             return false;
         }
         var bucket = request.word(1);

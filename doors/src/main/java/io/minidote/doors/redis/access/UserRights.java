@@ -48,6 +48,11 @@ public sealed class UserRights implements Permissions permits Login {
         return users;
     }
 
+    /// Whether the requests come through the HTTP port, which no backup, restore or move uses.
+    public boolean isInner() {
+        return false;
+    }
+
     /// The name of the user.
     public Bytes name() {
         return identity.name();
@@ -77,7 +82,8 @@ public sealed class UserRights implements Permissions permits Login {
         if (RequestAccess.isAboutUsers(command, request)) {
             return Optional.of(USERS_BUCKET);
         }
-        if (RequestAccess.forgesStarterData(command, request, user.get())) {
+        var mayRestore = user.get().mayEverything() && context != Context.LUA && !isInner();
+        if (RequestAccess.forgesStarterData(command, request, mayRestore)) {
             return Optional.of(
                     new Answer.Failure("NOPERM " + StarterData.refusal(request.word(1))));
         }

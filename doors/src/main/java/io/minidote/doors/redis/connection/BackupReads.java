@@ -188,7 +188,9 @@ public final class BackupReads {
                         Math.min(
                                 LARGEST_WHOLE,
                                 client.door().options().limits().clientOutput() / 4));
-        if (!form.equals("KEYS") && client.login().mayEverything(client.replica().view())) {
+        if (!form.equals("KEYS")
+                && !client.login().isInner()
+                && client.login().mayEverything(client.replica().view())) {
             export.addSigningKeys();
         }
         askedAt = System.nanoTime();

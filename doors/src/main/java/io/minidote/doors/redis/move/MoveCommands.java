@@ -34,6 +34,10 @@ public final class MoveCommands {
                     .reply(new Answer.Failure("NOPERM a move needs a user with all rights"));
             return;
         }
+        if (connection.login().isInner()) { // a move carries the Spring starter's signing keys
+            connection.replyQueue().reply(new Answer.Failure("NOPERM a move needs the Redis port"));
+            return;
+        }
         var mover = connection.door().part(Mover.class, Mover::new);
         var reply = connection.blockingRequests().barrier();
         Thread.ofVirtual().name("minidote-move").start(() -> reply.accept(mover.answer(request)));

@@ -52,6 +52,9 @@ public final class ClientInfo {
     /// Whether the client is a tool, which has to stay at this node.
     public volatile boolean isTool;
 
+    /// Whether the client is inside the server's process, as those of the HTTP port are.
+    public volatile boolean isInner;
+
     /// Whether the client is blocked.
     public volatile boolean waits;
 
