@@ -12,12 +12,15 @@ import io.minidote.crdt.StringValue;
 import io.minidote.node.Configuration;
 import io.minidote.node.Setting;
 import io.minidote.spring.Programs.Sites;
+import java.io.ObjectOutputStream;
+import java.io.Serializable;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -155,6 +158,66 @@ class CacheContractsTest {
             assertThat(things(context).get("tea")).isNull();
             assertThat(log.getAll()).containsOnlyOnce("the cache things skips a value");
         });
+    }
+
+    /// Its text needs a lazy field, as that of an entity may.
+    static final class Lazy {
+        boolean isDetached;
+
+        @Override
+        public String toString() {
+            if (isDetached) {
+                throw new IllegalStateException("detached");
+            }
+            return "tea";
+        }
+    }
+
+    @Test
+    void aKeyWhoseTextFailsIsSkippedAndStillEvicted() {
+        var cycle = new ArrayList<Object>();
+        cycle.add(cycle);
+        alone.run(context -> {
+            var cache = things(context);
+            assertThat(cache.get(cycle, () -> "computed")).isEqualTo("computed");
+            var key = new Lazy();
+            for (var change :
+                    List.<Runnable>of(() -> cache.evict(key), () -> cache.put(key, "newer"))) {
+                key.isDetached = false;
+                cache.put(key, "older");
+                key.isDetached = true;
+                assertThat(cache.get(key, () -> "computed")).isEqualTo("computed");
+                change.run();
+                key.isDetached = false;
+                assertThat(cache.get(key)).isNull();
+            }
+        });
+    }
+
+    @Test
+    void aKeyThatIsTooLongLeavesTheCacheUsable() {
+        alone.withPropertyValues("minidote.limit.value=1 MiB")
+                .run(context -> {
+                    var cache = things(context);
+                    var key = "x".repeat(1_100_000);
+                    cache.put("tea", "kept");
+                    cache.put(key, "skipped");
+                    cache.evict(key);
+                    assertThat(cache.get("tea", String.class)).isEqualTo("kept");
+                });
+    }
+
+    /// A class of an optional library is missing.
+    static final class Unlinked implements Serializable {
+        private void writeObject(ObjectOutputStream out) {
+            throw new NoClassDefFoundError("optional/Library");
+        }
+    }
+
+    @Test
+    void aValueWithAMissingClassIsSkipped() {
+        var value = new Unlinked();
+        alone.run(context -> assertThat(things(context).get("tea", () -> value)).isSameAs(value));
     }
 
     @Test

@@ -30,6 +30,7 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationListener;
 import org.springframework.security.core.session.SessionInformation;
 import org.springframework.security.core.session.SessionRegistry;
+import org.springframework.session.Session;
 import org.springframework.session.events.AbstractSessionEvent;
 
 /// The sessions of a user, their events, and logouts.
@@ -122,6 +123,28 @@ class LoginsTest {
                             .until(() -> sites.oslo().keys("spring-sessions", "").count() == 0);
                     var again = logIn(oslo, "ada");
                     assertThat(of(oslo, "ada")).containsOnly(again);
+                });
+    }
+
+    @Test
+    void aLogoutWinsOverANewIdThatIsSavedFirst() {
+        Programs.withStarter(new WebApplicationContextRunner(), Map.of())
+                .withPropertyValues("minidote.in-memory=true")
+                .run(context -> {
+                    for (var earlierIds = 0; earlierIds < 2; earlierIds++) {
+                        var id = logIn(context, "ada");
+                        for (var i = 0; i < earlierIds; i++) {
+                            change(context, id, Session::changeSessionId);
+                        }
+                        var found = of(context, "ada");
+                        found.forEach(each -> change(context, each, Session::changeSessionId));
+                        assertThat(of(context, "ada")).hasSize(1);
+                        found.forEach(sessions(context)::deleteById);
+                        assertThat(of(context, "ada")).isEmpty();
+                    }
+                    var db = context.getBean(Minidote.class);
+                    await().atMost(Duration.ofMinutes(1))
+                            .until(() -> db.keys("spring-sessions", "").count() == 0);
                 });
     }
 

@@ -27,6 +27,8 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -317,6 +319,75 @@ class StoredValuesTest {
                         samples.forEach(sample ->
                                 assertThatThrownBy(() -> values.encode(sample))
                                         .hasMessageContaining("can't be stored and read again")));
+    }
+
+    static class Tagged {
+        final List<String> tags = new ArrayList<>();
+        final Log log = LogFactory.getLog(Tagged.class);
+    }
+
+    static final class Note extends Tagged implements Serializable {}
+
+    static class Entity {
+        final UUID id = UUID.randomUUID();
+        final List<String> tags = new ArrayList<>();
+    }
+
+    static final class Article extends Entity implements Serializable {}
+
+    /// Java's serialisation skips the fields of such a superclass, and runs its constructor.
+    @Test
+    void finalFieldsOfASuperclassThatIsNotSerializableAreKept() {
+        var article = new Article();
+        article.tags.add("tea");
+        Programs.inMemory()
+                .run(context -> {
+                    var values = StoredValues.of(context);
+                    assertThat(copy(values, List.of(article)))
+                            .usingRecursiveComparison()
+                            .isEqualTo(List.of(article));
+                    assertThat(copy(values, new Note())).isInstanceOf(Note.class);
+                });
+    }
+
+    static final class Till {
+        final List<String> sold = new ArrayList<>();
+    }
+
+    static final class Checkout {
+        final List<Till> tills;
+
+        Checkout(Till till) {
+            tills = List.of(till);
+        }
+    }
+
+    static final class Cart {
+        final List<Object> items = new ArrayList<>();
+        final Checkout checkout;
+
+        Cart(Till till) {
+            checkout = new Checkout(till);
+        }
+    }
+
+    @Test
+    void anObjectThatIsNotSerializableKeepsItsSingletons() {
+        Programs.inMemory()
+                .withBean(Till.class)
+                .run(context -> {
+                    var values = StoredValues.of(context);
+                    var till = context.getBean(Till.class);
+                    var cart = new Cart(till);
+                    cart.items.add(new Item("tea", Size.SMALL, List.of()));
+                    var copy = (Cart) copy(values, cart);
+                    assertThat(copy.checkout.tills.getFirst()).isSameAs(till);
+                    assertThat(copy.items).isEqualTo(cart.items);
+
+                    cart.items.add(cart);
+                    assertThatThrownBy(() -> values.encode(cart))
+                            .hasMessageContaining("can't be stored and read again");
+                });
     }
 
     static class OwnCodec {

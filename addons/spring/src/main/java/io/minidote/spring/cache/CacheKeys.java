@@ -25,9 +25,29 @@ final class CacheKeys {
 
     private CacheKeys() {}
 
-    /// @throws IllegalArgumentException if a class in the key has no text of its own
-    static Bytes of(Object key) {
-        return Bytes.of(text(key));
+    /// A `toString` has failed. It may have worked earlier, as that of an entity with lazy fields.
+    static final class TextFailed extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        private TextFailed(Object key, RuntimeException cause) {
+            super("the toString of %s has failed: %s".formatted(key.getClass().getName(), cause));
+        }
+    }
+
+    /// @throws IllegalArgumentException if the key has no text of its own within the limit
+    static Bytes of(Object key, long maxBytes) {
+        Bytes text;
+        try {
+            text = Bytes.of(text(key));
+        } catch (StackOverflowError endless) {
+            throw new IllegalArgumentException(
+                    "the text of %s has no end".formatted(key.getClass().getName()));
+        }
+        if (text.length() > maxBytes) {
+            throw new IllegalArgumentException(
+                    "its text exceeds limit.value (%d bytes)".formatted(maxBytes));
+        }
+        return text;
     }
 
     @SuppressWarnings("JavaUtilDate") // programs use it as a key
@@ -74,7 +94,12 @@ final class CacheKeys {
     }
 
     private static String ownText(Object key) {
-        var text = key.toString();
+        String text;
+        try {
+            text = String.valueOf(key.toString());
+        } catch (RuntimeException failed) {
+            throw new TextFailed(key, failed);
+        }
         if (text.equals(key.getClass().getName() + "@" + Integer.toHexString(key.hashCode()))) {
             throw new IllegalArgumentException(
                     "%s is the key of a cache, so it needs a toString that tells its values apart; or choose another key"

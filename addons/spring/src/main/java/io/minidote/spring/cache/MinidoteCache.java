@@ -4,6 +4,7 @@ import io.minidote.api.Minidote;
 import io.minidote.api.NotDone;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.node.Setting;
 import io.minidote.spring.store.Store;
 import io.minidote.spring.values.StoredValues;
 import java.time.Duration;
@@ -40,6 +41,7 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
     private final String name;
     private final Store store;
     private final StoredValues values;
+    private final long maxKeyBytes;
     private final CacheEntries entries;
     private final OwedRemovals owed;
     private final KeyLocks locks = new KeyLocks();
@@ -55,6 +57,7 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
         this.name = name;
         this.store = store;
         this.values = values;
+        maxKeyBytes = store.db().node().configuration().get(Setting.LIMIT_VALUE);
         entries = new CacheEntries(store, name, timeToLive);
         owed = new OwedRemovals(store, entries);
     }
@@ -102,7 +105,7 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
     @Override
     public void put(Object key, @Nullable Object value) {
-        place(key).ifPresent(place -> put(place, value));
+        placeToChange(key).ifPresent(place -> put(place, value));
     }
 
     /// A value that is not stored must still replace the older one.
@@ -291,7 +294,7 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
 
     @Override
     public void evict(Object key) {
-        place(key)
+        placeToChange(key)
                 .ifPresent(place -> {
                     loads.remove(place);
                     remove(() -> entries.evict(List.of(place)), () -> owed.addEviction(place));
@@ -336,10 +339,22 @@ final class MinidoteCache extends AbstractValueAdaptingCache {
     // --- keys and values
 
     private Optional<Bytes> place(Object key) {
+        return place(key, () -> {});
+    }
+
+    /// A key whose text fails may have an entry, and only a clear removes that.
+    private Optional<Bytes> placeToChange(Object key) {
+        return place(key, this::clear);
+    }
+
+    private Optional<Bytes> place(Object key, Runnable onFailedText) {
         try {
-            return Optional.of(CacheKeys.of(key));
+            return Optional.of(CacheKeys.of(key, maxKeyBytes));
         } catch (IllegalArgumentException unfit) {
             report("a key", key, unfit);
+            if (unfit instanceof CacheKeys.TextFailed) {
+                onFailedText.run();
+            }
             return Optional.empty();
         }
     }

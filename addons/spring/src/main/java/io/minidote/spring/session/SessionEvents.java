@@ -219,7 +219,7 @@ final class SessionEvents implements WebSession.Observer {
         var isNew = !known.containsKey(id);
         var entry = known.computeIfAbsent(id, _ -> new Known());
         entry.end = stored.end();
-        entry.isRevocable = stored.revocation().isPresent();
+        entry.isRevocable = !stored.revocations().isEmpty();
         if (!isNew || !hasFollowed) {
             return Optional.of(() -> {});
         }

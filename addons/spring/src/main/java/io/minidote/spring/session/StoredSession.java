@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 import org.springframework.session.FindByIndexNameSessionRepository;
 
 /// A session as it is stored: a map with a field for each attribute. A save writes only the changed
@@ -26,7 +27,8 @@ import org.springframework.session.FindByIndexNameSessionRepository;
 /// `created`, and a map without it is no session. So a later save can't bring the session back.
 ///
 /// A concurrent change of the id would escape that deletion. So a logged-in session keeps its first
-/// id in the field `login`, and a logout leaves a *revocation* under that id.
+/// id in the field `login`, and a logout leaves a *revocation* under that id. If the new id was
+/// saved first, the logout finds no session, and revokes the id that it has.
 record StoredSession(String id, RecursiveResetMap map) {
 
     static final Bytes BUCKET = Bytes.of("spring-sessions");
@@ -78,7 +80,7 @@ record StoredSession(String id, RecursiveResetMap map) {
     }
 
     boolean isRevokedIn(View view) {
-        return revocation().filter(key -> view.read(key).exists()).isPresent();
+        return revocations().stream().anyMatch(key -> view.read(key).exists());
     }
 
     boolean exists() {
@@ -113,9 +115,12 @@ record StoredSession(String id, RecursiveResetMap map) {
         return value(FORMER_ID).map(Bytes::text);
     }
 
-    /// The object whose existence ends this session, if its id has changed since the login.
-    Optional<Key<StringValue, StringValue.Operation, StringValue.Effect>> revocation() {
-        return value(LOGIN).map(login -> new Key<>(REVOCATIONS, login, StringValue.TYPE));
+    /// The objects whose existence ends this session, if its id has changed since the login.
+    List<Key<StringValue, StringValue.Operation, StringValue.Effect>> revocations() {
+        return value(LOGIN).stream()
+                .flatMap(login -> Stream.of(login, value(FORMER_ID).orElse(login)))
+                .map(earlier -> new Key<>(REVOCATIONS, earlier, StringValue.TYPE))
+                .toList();
     }
 
     Optional<Bytes> attribute(String name) {
@@ -222,8 +227,10 @@ record StoredSession(String id, RecursiveResetMap map) {
     }
 
     /// The deletion, and the revocation of a login.
-    List<Change<?, ?, ?>> logout() {
-        if (!hasUser()) {
+    ///
+    /// @param hasPeers whether another node may be giving the session a new id
+    List<Change<?, ?, ?>> logout(boolean hasPeers) {
+        if (exists() && !(hasPeers && hasUser())) {
             return List.of(deletion());
         }
         var end = Instant.now().plus(REVOCATION_LIFE).toEpochMilli();

@@ -178,14 +178,11 @@ final class WebSessions
     }
 
     private void logOut(String id) {
-        // A single node has no concurrent requests to revoke.
-        var isAlone = store.view().membership().members().size() == 1;
-        Function<StoredSession, List<Change<?, ?, ?>>> deletion =
-                stored -> List.of(stored.deletion());
+        var hasPeers = store.view().membership().members().size() > 1;
         try {
-            updateHereAtLeast(id, isAlone ? deletion : StoredSession::logout);
+            updateHereAtLeast(id, stored -> stored.logout(hasPeers));
         } catch (NotDone.OutOfMemory | NotDone.NoRoom full) {
-            updateHereAtLeast(id, deletion);
+            updateHereAtLeast(id, stored -> List.of(stored.deletion()));
         }
     }
 

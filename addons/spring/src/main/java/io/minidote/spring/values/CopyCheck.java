@@ -40,9 +40,13 @@ final class CopyCheck {
         return check.classes;
     }
 
+    static boolean areEqual(@Nullable Object value, @Nullable Object copy) {
+        return new CopyCheck().isEqual(value, copy);
+    }
+
     private boolean isEqual(@Nullable Object value, @Nullable Object copy) {
-        if (value == null || copy == null) {
-            return value == null && copy == null;
+        if (value == null || copy == null || value == copy) {
+            return value == copy;
         }
         var type = value.getClass();
         difference = "a " + type.getName();

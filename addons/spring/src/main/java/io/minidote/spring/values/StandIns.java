@@ -1,10 +1,7 @@
 package io.minidote.spring.values;
 
-import java.io.Externalizable;
 import java.io.IOException;
-import java.io.ObjectOutputStream;
 import java.io.Serializable;
-import java.lang.reflect.Modifier;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -12,14 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.springframework.aop.SpringProxy;
 import org.springframework.beans.BeansException;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.http.HttpHeaders;
 import org.springframework.http.ResponseEntity;
 import org.springframework.util.ClassUtils;
-import org.springframework.util.ReflectionUtils;
 
 /// Replaces the objects that Java's serialisation can't copy, or should not.
 final class StandIns {
@@ -34,6 +29,10 @@ final class StandIns {
     private record OfResponse(@Nullable Object body, Map<String, List<String>> headers, int status)
             implements StandIn {}
 
+    /// One of the [BeanHolders].
+    private record OfFields(Map<Class<?>, Map<String, @Nullable Object>> classes)
+            implements StandIn {}
+
     @SuppressWarnings("ArrayRecordComponent") // never compared
     private record OfJson(byte[] bytes) implements StandIn {}
 
@@ -43,15 +42,6 @@ final class StandIns {
     private static final boolean HAS_WEB =
             ClassUtils.isPresent(
                     "org.springframework.http.ResponseEntity", StandIns.class.getClassLoader());
-
-    private static final ClassValue<Boolean> IS_SERIALISED =
-            new ClassValue<>() {
-                @Override
-                protected Boolean computeValue(Class<?> type) {
-                    return type.isArray()
-                            || Serializable.class.isAssignableFrom(type) && !losesFields(type);
-                }
-            };
 
     private final ConfigurableListableBeanFactory beans;
     private final CheckedJson json;
@@ -64,10 +54,15 @@ final class StandIns {
 
     /// Whether an object becomes JSON.
     boolean needsJson(Object object) {
-        return !IS_SERIALISED.get(object.getClass())
+        return !SkippedFields.isKeptByJava(object)
                 && !(object instanceof Optional)
                 && !(HAS_WEB && Responses.isPlain(object))
-                && beanName(object) == null;
+                && beanName(object) == null
+                && !holdsBean(object);
+    }
+
+    private boolean holdsBean(Object object) {
+        return BeanHolders.isHolder(object, part -> beanName(part) != null);
     }
 
     Object replace(Object object) throws IOException {
@@ -78,8 +73,12 @@ final class StandIns {
             return new OfOptional(optional.orElse(null));
         } else if (HAS_WEB && Responses.isPlain(object)) {
             return Responses.replace(object);
+        } else if (SkippedFields.isKeptByJava(object)) {
+            return object;
         }
-        return IS_SERIALISED.get(object.getClass()) ? object : new OfJson(json.write(object));
+        return holdsBean(object)
+                ? new OfFields(BeanHolders.fields(object))
+                : new OfJson(json.write(object));
     }
 
     Object resolve(StandIn standIn) throws IOException {
@@ -87,6 +86,7 @@ final class StandIns {
             case OfBean(var name) -> beans.getBean(name);
             case OfOptional(var content) -> Optional.ofNullable(content);
             case OfResponse response -> Responses.resolve(response);
+            case OfFields(var classes) -> BeanHolders.assemble(classes);
             case OfJson(var bytes) -> json.read(bytes);
         };
     }
@@ -129,26 +129,6 @@ final class StandIns {
         } catch (BeansException unavailable) {
             // No value can refer to it.
         }
-    }
-
-    /// Java skips the fields of a superclass that is not `Serializable`, unless the class writes
-    /// them itself. Its constructor restores the final ones.
-    private static boolean losesFields(Class<?> type) {
-        if (Externalizable.class.isAssignableFrom(type)
-                || SpringProxy.class.isAssignableFrom(type)
-                || ReflectionUtils.findMethod(type, "writeReplace") != null
-                || ReflectionUtils.findMethod(type, "writeObject", ObjectOutputStream.class)
-                        != null) {
-            return false;
-        }
-        for (var above = type; !Shapes.isOfJdk(above); above = above.getSuperclass()) {
-            if (!Serializable.class.isAssignableFrom(above)
-                    && Shapes.fields(above).stream()
-                            .anyMatch(field -> !Modifier.isFinal(field.getModifiers()))) {
-                return true;
-            }
-        }
-        return false;
     }
 
     /// A class of its own, because spring-web is optional.

@@ -122,7 +122,7 @@ public final class StoredValues {
             return Bytes.copyOf(format.write(value));
         } catch (NotDone refused) {
             throw refused;
-        } catch (IOException | RuntimeException | StackOverflowError failed) {
+        } catch (IOException | RuntimeException | LinkageError | StackOverflowError failed) {
             throw new IllegalArgumentException(
                     ("a %s can't be stored and read again: %s. Make its classes Serializable, or"
                                     + " define a Codec<Object> as the bean minidoteValueCodec")
@@ -135,7 +135,7 @@ public final class StoredValues {
     public Bytes content(Object value) {
         try {
             return Bytes.copyOf(format.content(value));
-        } catch (IOException | RuntimeException | StackOverflowError unwritable) {
+        } catch (IOException | RuntimeException | LinkageError | StackOverflowError unwritable) {
             return Bytes.EMPTY;
         }
     }
