@@ -140,6 +140,18 @@ class OutvotedClocksTest {
     }
 
     @Test
+    void clockThatIsJustBeforeItsDataIsNotReplacedByOneThatIsFarAhead() {
+        cluster = Cluster.running("a", "b");
+        setQuota();
+        cluster.machine("a").ahead = Duration.ofSeconds(-5);
+        cluster.machine("b").ahead = DAY;
+        cluster.machine("a").restart();
+        cluster.machine("b").restart();
+        pass(3);
+        assertThat(cluster.machine("a").replica.correction()).isZero();
+    }
+
+    @Test
     void correctionEndsWithTheErrorOfTheClock() {
         var c = cluster.machine("c");
         c.ahead = Duration.ofSeconds(90);

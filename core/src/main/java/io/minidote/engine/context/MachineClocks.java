@@ -157,15 +157,15 @@ public final class MachineClocks {
     /// the earliest clock, by which no key expires early. The own clock counts with and without its
     /// stored correction.
     ///
-    /// A time before the latest one in the data is wrong, and does not count. So a peer that boots
-    /// with an old date brings no expired keys back.
+    /// Another time before the latest one in the data is wrong, and does not count. So a peer that
+    /// boots with an old date brings no expired keys back.
     private Duration firstTime() {
         var agreed = peers.values().stream().flatMap(peer -> peer.agreed().stream());
         var clocks =
                 Stream.concat(
-                        Stream.of(own(), own().plus(storedCorrection)),
+                        Stream.of(own().plus(storedCorrection)),
                         peers.values().stream().map(PeerClock::ahead));
-        return earliest(agreed).or(() -> earliest(clocks)).orElse(own());
+        return earliest(agreed).orElseGet(() -> min(own(), earliest(clocks).orElse(own())));
     }
 
     private Optional<Duration> earliest(Stream<Duration> times) {
