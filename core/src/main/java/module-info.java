@@ -123,7 +123,8 @@ module io.minidote.core {
             io.minidote.cli,
             io.minidote.doors,
             io.minidote.node,
-            io.minidote.sim;
+            io.minidote.sim,
+            io.minidote.storage;
     exports io.minidote.transfer to
             io.minidote.node,
             io.minidote.storage;
