@@ -36,11 +36,12 @@ class ReleaseTest {
     @Test
     void theChangelogAndTheExampleHaveThisVersion() throws IOException {
         var level = Stream.of(Capability.values()).mapToInt(Capability::level).max().orElseThrow();
-        assertThat(Files.readAllLines(ROOT.resolve("CHANGELOG.md")))
-                .contains("## " + version)
-                .anyMatch(row ->
-                        row.startsWith("| [" + version + "]")
-                                && row.endsWith(" | " + level + " |"));
+        var lines = Files.readAllLines(ROOT.resolve("CHANGELOG.md"));
+        var rows = lines.stream().filter(line -> line.startsWith("| [")).toList();
+        var released = rows.getFirst().startsWith("| [unreleased]") ? rows.get(1) : rows.getFirst();
+        assertThat(lines).contains("## " + version);
+        assertThat(released).startsWith("| [" + version + "]");
+        assertThat(rows.getFirst()).endsWith(" | " + level + " |");
         assertThat(element("examples/shop/pom.xml", "minidote.version")).isEqualTo(version);
     }
 
