@@ -123,7 +123,9 @@ record AclSelector(CommandRules commands, List<KeyPattern> keys, List<RulePatter
         var tilde = rule.indexOf('~');
         var letters = rule.substring(0, Math.max(0, tilde)).toUpperCase(Locale.ROOT);
         if (tilde < 0 || !letters.matches("|%R|%W|%RW|%WR")) {
-            throw new WrongRule(WrongRule.SYNTAX);
+            // Redis looks at the earlier patterns before the syntax.
+            throw new WrongRule(
+                    hasAllKeys() ? useless("allkeys", "resetkeys", "patterns") : WrongRule.SYNTAX);
         }
         var added =
                 new KeyPattern(
