@@ -93,7 +93,9 @@ final class CommandRules {
         } else if (known.with(word).isEmpty()) {
             var bar = word.indexOf('|');
             var command = bar < 0 ? "" : word.substring(0, bar);
-            if (rule.charAt(0) == '+' && bar >= 0 && known.names().contains(word.substring(0, word.lastIndexOf('|')))) {
+            if (rule.charAt(0) == '+'
+                    && bar >= 0
+                    && known.names().contains(word.substring(0, word.lastIndexOf('|')))) {
                 if (command.length() < word.lastIndexOf('|')) {
                     throw new WrongRule("Allowing first-arg of a subcommand is not supported");
                 }

@@ -185,7 +185,7 @@ public final class FieldLifetimes {
     }
 
     private static Answer expire(Form form, Writing writing, Request request) {
-        var options = new FieldOptions(request, form, writing.time().millis());
+        var options = new FieldOptions(request, form, writing);
         return options.orElse(
                 () -> each(options.fields(), field -> expire(writing, request, field, options)));
     }
@@ -271,7 +271,7 @@ public final class FieldLifetimes {
     }
 
     private static Answer getAndExpire(Writing writing, Request request) {
-        var options = new FieldOptions(request, Form.GET, writing.time().millis());
+        var options = new FieldOptions(request, Form.GET, writing);
         var key = Hashes.KIND.key(request, 1);
         Function<Bytes, Answer> one =
                 field -> get(writing, key, field, () -> give(writing, key, field, options.life()));
@@ -293,7 +293,7 @@ public final class FieldLifetimes {
     }
 
     private static Answer set(Writing writing, Request request) {
-        var options = new FieldOptions(request, Form.SET, writing.time().millis());
+        var options = new FieldOptions(request, Form.SET, writing);
         return options.orElse(() ->
                 Hashes.KIND.change(
                         writing,

@@ -10,6 +10,7 @@ import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.data.Lifetimes.Time;
 import io.minidote.doors.redis.data.Lifetimes.Unit;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.replica.Writing;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -35,7 +36,7 @@ final class FieldOptions {
 
     private final Request request;
     private final Form form;
-    private final long now;
+    private final Writing writing;
     private final OptionReader options;
 
     private List<Bytes> fields = List.of();
@@ -47,11 +48,10 @@ final class FieldOptions {
     /// NX or XX of HSETEX.
     private String ofKey = "";
 
-    /// @param now in milliseconds since 1970
-    FieldOptions(Request request, Form form, long now) {
+    FieldOptions(Request request, Form form, Writing writing) {
         this.request = request;
         this.form = form;
-        this.now = now;
+        this.writing = writing;
         options = new OptionReader(request, 2);
         if (form.expires()) {
 
@@ -106,9 +106,12 @@ final class FieldOptions {
     }
 
     private void until(Time time) {
-        switch (time.endingOrPast(name(), now)) {
+        switch (time.endingOrPast(name(), writing.time().millis())) {
             case Ending.Malformed(var why) -> options.fail(why);
-            case Ending.At(var millis) -> life = new Life.Until(millis);
+            case Ending.At(var millis) ->
+                    life =
+                            new Life.Until(
+                                    time.fromNow() ? Lifetimes.relative(writing, millis) : millis);
         }
     }
 

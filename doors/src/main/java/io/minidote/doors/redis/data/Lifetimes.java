@@ -248,7 +248,14 @@ public final class Lifetimes {
                 || n.getAsLong() * unit.millis > Long.MAX_VALUE - base) {
             return invalid(name);
         }
-        return expire(writing, request, conditions, n.getAsLong() * unit.millis + base);
+        var millis = n.getAsLong() * unit.millis + base;
+        return expire(writing, request, conditions, fromNow ? relative(writing, millis) : millis);
+    }
+
+    /// The expiry for a time to live that ends at `millis`. One of zero or less has always passed,
+    /// although strong keys expire by a time that can be behind that of the transaction.
+    static long relative(Writing writing, long millis) {
+        return millis <= writing.time().millis() ? Math.min(millis, writing.expiredUpTo()) : millis;
     }
 
     private static Answer expire(
