@@ -93,7 +93,8 @@ final class TimeFormat {
                 case 'b', 'h' -> out.appendPattern("MMM");
                 case 'B' -> out.appendPattern("MMMM");
                 case 'd' -> out.appendPattern("dd");
-                case 'e' -> out.appendPattern("ppd");
+                // The builder throws if a number directly follows a padded one of its own.
+                case 'e' -> out.append(DateTimeFormatter.ofPattern("ppd"));
                 case 'j' -> out.appendPattern("DDD");
                 case 'a' -> out.appendPattern("EEE");
                 case 'A' -> out.appendPattern("EEEE");
