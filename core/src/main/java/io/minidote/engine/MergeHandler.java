@@ -236,7 +236,7 @@ final class MergeHandler {
     private void mergeSlice(Merging current) {
         var view = current.theirs.view();
         var isFirst = ++slices == current.first;
-        if (!isWanted(view, current.donor)) {
+        if (!isWanted(view, current.donor) || startsOverAtCut(view)) {
             current.merge.abandon();
             discard(view);
             endMerge(!isFirst);
@@ -368,6 +368,7 @@ final class MergeHandler {
         if (current.isWaiting()
                 && (context.lifecycle.isLeaving()
                         || !isWanted(view, current.donor)
+                        || startsOverAtCut(view)
                         || startsOverBy(view))) {
             current.cancel();
             pause = null;
@@ -382,6 +383,19 @@ final class MergeHandler {
         if (pause != null) {
             pause.clientsHeld(deadline);
         }
+    }
+
+    /// Starts over if the merged state would have events beyond a cut. Such states are not merged,
+    /// because their folded totals may sum different increments.
+    private boolean startsOverAtCut(View theirs) {
+        var together = context.membership().merge(theirs.membership());
+        var clock = context.delivered().join(theirs.clock());
+        if (context.lifecycle.isLeaving() || together.cutOff(clock).isEmpty()) {
+            return false;
+        }
+        context.lifecycle.startOver(
+                context.removalDecision.whyStartOver(together, clock).orElseThrow());
+        return true;
     }
 
     /// Reports a state that admits this replica, if the data here has events that it must not

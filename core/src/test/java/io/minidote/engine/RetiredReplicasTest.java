@@ -164,6 +164,46 @@ class RetiredReplicasTest extends RemovalScenario {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplicaWithEventsBeyondACutStartsOverWithoutMergingTheState(boolean inPlace) {
+        var cluster = new Cluster("a", "b", "c");
+        var a = cluster.machine("a");
+        var hasRoom = new AtomicBoolean(true);
+        cluster.layout = Layout.TINY.within(_ -> hasRoom.get());
+        run(cluster, Release.ANNOUNCED, "a", "b", "c");
+        cluster.machine("b").update(increment(100));
+        cluster.settle();
+        cluster.cutOff("a");
+        cluster.machine("b").update(increment(10));
+        forceOut(a, "b", "c");
+        cluster.wipe("c", FIRST);
+        cluster.settle();
+        cluster.settle();
+        a.prune();
+        var c = cluster.machine("c");
+        assertThat(a.view.read(COUNTER).totals().hasFolded()).isTrue();
+        assertThat(c.value(COUNTER)).isEqualTo(110L);
+        c.wanted.clear();
+
+        // Only the state of a tells c that the cluster continues elsewhere.
+        cluster.fate =
+                message ->
+                        message.content() instanceof PeerMessage.YouAreForgotten
+                                ? List.of()
+                                : List.of(message);
+        hasRoom.set(!inPlace);
+        cluster.cut("b", "c");
+        cluster.heal("a", "c");
+        runUntil(cluster, () -> c.startOver);
+
+        assertThat(c.wanted)
+                .anyMatch(Action.OpenState.class::isInstance)
+                .noneMatch(Action.Adopt.class::isInstance)
+                .noneMatch(Action.MergeInPlace.class::isInstance);
+        assertThat(c.value(COUNTER)).isEqualTo(110L);
+    }
+
     @Test
     void noMarkIsIssuedWhileAMemberRunsTheEarlierRelease() {
         var cluster = announcing(Release.LEVEL_SIX);
