@@ -52,9 +52,23 @@ final class SequenceReissue {
         return Position.of(original.past().current(named.dot()), named.offset());
     }
 
+    /// An element beside a reissued one follows that one's order, so only the first is noted.
+    private long index(Hook hook) {
+        var index = place(hook);
+        var isAmongOwn = hook.parent().filter(it -> !current(it).equals(it)).isPresent();
+        if (!isAmongOwn && (isUnseen(index - 1) || isUnseen(index))) {
+            original.note("concurrent elements at the same place may have another order");
+        }
+        return index;
+    }
+
+    private boolean isUnseen(long index) {
+        return index >= 0 && index < sequence.size() && seen(index, index + 1).isEmpty();
+    }
+
     /// The index beside the former neighbour. Without that neighbour it is the end of the list on
     /// the same side, which is right for queues and stacks.
-    private long index(Hook hook) {
+    private long place(Hook hook) {
         if (hook.parent().isEmpty()) {
             return 0;
         }

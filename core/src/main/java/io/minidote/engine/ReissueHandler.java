@@ -2,6 +2,8 @@ package io.minidote.engine;
 
 import org.jspecify.annotations.Nullable;
 import java.util.TreeMap;
+import java.util.List;
+import io.minidote.transaction.Effect;
 import io.minidote.execution.ReissueDraft;
 import io.minidote.execution.Parts;
 import io.minidote.transaction.ReissuedDots;
@@ -54,7 +56,7 @@ final class ReissueHandler {
             context.reply(
                     request.id(), new Response.Loading("an earlier replica is being forgotten"));
         } else {
-            reissue(request, update.dots() > Frame.MAX_DOTS);
+            reissue(request, update.dots() > Frame.MAX_DOTS, true);
         }
     }
 
@@ -72,7 +74,9 @@ final class ReissueHandler {
 
     /// If the client has meanwhile repeated the request at another replica, the transaction has no
     /// effects: they are there, and it only records that nothing of the update is missing.
-    private void reissue(Input.Reissue request, boolean inParts) {
+    ///
+    /// @param mayLeave whether lost lives have yet to be left
+    private void reissue(Input.Reissue request, boolean inParts, boolean mayLeave) {
         if (inParts && !writer.parts.arePossible()) {
             context.reply(request.id(), new Response.Loading(writer.notYet()));
             return;
@@ -87,11 +91,19 @@ final class ReissueHandler {
                         context.state,
                         isElsewhere ? update.with(update.payload().only(_ -> false)) : update,
                         request.dots(),
+                        request.keys(),
                         new Stamp(first, first, seen, time(update)),
                         context.time.expiry());
         var refusal = refusal(request, draft);
         if (refusal != null) {
             context.reply(request.id(), refusal);
+            return;
+        }
+        if (mayLeave && !draft.lostLives().isEmpty() && writer.mayWrite(draft.lostLives())) {
+            leave(draft.lostLives(), request.dots())
+                    .ifPresentOrElse(
+                            notNow -> context.reply(request.id(), notNow),
+                            () -> reissue(request, inParts, false));
             return;
         }
         var original = ReissuedDots.original(update);
@@ -107,7 +119,7 @@ final class ReissueHandler {
                         ? writer.parts.issue(reissued, update.dots(), seen)
                         : writer.issue(reissued, update.dots()).orElse(null);
         if (refusal instanceof Response.Refused && !inParts && writer.parts.arePossible()) {
-            reissue(request, true); // it is too long for a frame
+            reissue(request, true, false); // it is too long for a frame
         } else if (refusal != null) {
             context.reply(request.id(), refusal);
         } else {
@@ -115,6 +127,20 @@ final class ReissueHandler {
             writer.replyUpdated(request.id(), new ReissuedDots.Span(original, last, update.dots()));
             evictor.afterPeers();
         }
+    }
+
+    /// Returns the refusal, if there is one. Each life has its own transaction, so that it fits a
+    /// frame.
+    private Optional<Response> leave(List<Effect<?, ?, ?>> lives, ReissuedDots dots) {
+        for (var life : lives) {
+            var dot = context.nextDot();
+            var refusal = writer.issue(new Transaction.Changes(List.of(life)));
+            if (refusal.isPresent()) {
+                return refusal;
+            }
+            dots.addLostLife(dot);
+        }
+        return Optional.empty();
     }
 
     private boolean isAnswered(Tagged<Transaction> update) {

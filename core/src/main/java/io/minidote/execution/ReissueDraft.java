@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.state.ArchivedKeys;
 import io.minidote.membership.Upgrade;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -40,6 +41,7 @@ public final class ReissueDraft {
     private final WorkingState state;
     private final Tagged<Transaction> update;
     private final ReissuedDots dots;
+    private final ArchivedKeys keys;
     private final Stamp start;
     private final HybridTime now;
     private final ArchivedPast past;
@@ -49,6 +51,7 @@ public final class ReissueDraft {
     private final Map<Location, Slot> slots = new LinkedHashMap<>();
 
     private final List<Effect<?, ?, ?>> effects = new ArrayList<>();
+    private final List<Effect<?, ?, ?>> lostLives;
     private final SortedMap<Integer, String> refusals = new TreeMap<>();
     private final SortedMap<Integer, String> notes = new TreeMap<>();
 
@@ -58,11 +61,13 @@ public final class ReissueDraft {
             WorkingState state,
             Tagged<Transaction> update,
             ReissuedDots dots,
+            ArchivedKeys keys,
             Stamp start,
             HybridTime now) {
         this.state = state;
         this.update = update;
         this.dots = dots;
+        this.keys = keys;
         this.start = start;
         this.now = now;
         past = new ArchivedPast(update, dots, start);
@@ -79,6 +84,13 @@ public final class ReissueDraft {
                 note(i, Expiry.NO_CONTENT);
             }
         }
+        lostLives = new ConcurrentRemovals(state, keys, update, start.seen(), this::note).find();
+    }
+
+    /// Effects that must be issued first, each in a transaction of its own: see
+    /// [ConcurrentRemovals]. The draft is outdated after that.
+    public List<Effect<?, ?, ?>> lostLives() {
+        return lostLives;
     }
 
     public List<Effect<?, ?, ?>> effects() {
@@ -133,7 +145,12 @@ public final class ReissueDraft {
                         new Dot(dots.nameInEffects(dot.replica()), dot.counter()),
                         stamp,
                         state.level(),
-                        note -> note(position, note));
+                        note -> {
+                            if (!note.endsWith(Original.ALSO_LATER)
+                                    || keys.needsNote(NewNames.name(location))) {
+                                note(position, note);
+                            }
+                        });
         var wasUncertain = past.isUncertain();
         var again = again(effect, slot, original);
         if (past.isUncertain() && !wasUncertain) {

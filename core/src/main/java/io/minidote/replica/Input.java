@@ -1,5 +1,6 @@
 package io.minidote.replica;
 
+import io.minidote.state.ArchivedKeys;
 import io.minidote.broadcast.Stability;
 import java.util.NavigableMap;
 import java.util.TreeSet;
@@ -241,12 +242,14 @@ public sealed interface Input {
     ///
     /// @param since the forgotten replicas between that one and this one: they may have reissued it
     /// @param dots has all earlier reissues of this node
+    /// @param keys the state that the update had seen
     /// @param noted the positions of the effects whose notes the caller has stored
     record Reissue(
             CallId id,
             Tagged<Transaction> update,
             List<ReplicaId> since,
             ReissuedDots dots,
+            ArchivedKeys keys,
             SortedSet<Integer> noted)
             implements Request {
 

@@ -1,5 +1,7 @@
 package io.minidote.transaction;
 
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.Expiry;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
@@ -16,7 +18,7 @@ import java.util.TreeMap;
 /// A reissued transaction takes as many dots as its original, and each effect keeps its place. So
 /// the map follows from the successors' logs, also after a crash.
 ///
-/// The reader of the archive owns it, and does not change it while a request is unanswered.
+/// The reader of the archive owns it, and leaves it to the replica while a request is unanswered.
 public final class ReissuedDots {
 
     /// Consecutive dots that were reissued under consecutive dots.
@@ -35,6 +37,11 @@ public final class ReissuedDots {
 
         /// The number of its events that its log no longer has.
         long pruned;
+
+        void extend(long last, long count) {
+            var first = stretches.remove(last - count);
+            stretches.put(last, first == null ? last - count + 1 : first);
+        }
     }
 
     private final Map<ReplicaId, Successor> successors = new TreeMap<>();
@@ -54,14 +61,28 @@ public final class ReissuedDots {
         if (logged.payload() instanceof Transaction.Reissued reissued) {
             var count = Math.min(logged.dots(), reissued.upTo());
             add(new Span(original(logged), logged.last(), count));
+        } else if (logged.dots() == 1
+                && logged.payload().effects().size() == 1
+                && leavesLife(logged.payload().effects().getFirst().effect())) {
+            addLostLife(logged.last());
         }
+    }
+
+    private static boolean leavesLife(Object effect) {
+        return effect instanceof RecursiveResetMap.Effect.Update(var inField)
+                ? inField.effect() instanceof Expiry.Operation.Leave
+                : effect instanceof Expiry.Operation.Leave;
+    }
+
+    /// Takes an event that only leaves a life for the next reissue. It has no content, so it does
+    /// not interrupt a stretch of reissues.
+    public void addLostLife(Dot event) {
+        successor(event.replica()).extend(event.counter(), 1);
     }
 
     public void add(Span span) {
         var successor = successor(span.reissued().replica());
-        var last = span.reissued().counter();
-        var first = successor.stretches.remove(last - span.count());
-        successor.stretches.put(last, first == null ? last - span.count() + 1 : first);
+        successor.extend(span.reissued().counter(), span.count());
         var joined = span;
         var before = successor.byReissued.lowerEntry(span.reissued());
         if (before != null

@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.state.ArchivedKeys;
 import io.minidote.transaction.ReissuedDots;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -337,6 +338,7 @@ class StrongRulesTest extends StrongScenario {
                                                 update,
                                                 List.of(),
                                                 new ReissuedDots(),
+                                                new ArchivedKeys(),
                                                 new TreeSet<>()))
                         .get());
     }

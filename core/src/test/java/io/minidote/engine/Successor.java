@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.execution.ArchiveReplay;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
@@ -27,6 +28,7 @@ final class Successor {
     final ReissuedDots dots = new ReissuedDots();
 
     private final Machine machine;
+    private ArchiveReplay replay = new ArchiveReplay();
 
     /// @param earlier the successors before it
     Successor(Machine machine, Machine... earlier) {
@@ -46,12 +48,38 @@ final class Successor {
         }
     }
 
+    /// Reads the state that the updates of `old` after the cut had seen.
+    void read(Machine old, long cut) {
+        replay = new ArchiveReplay();
+        RemovalScenario.unshared(old, cut).forEach(update -> replay.expect(update.payload()));
+        for (var frame : old.log) {
+            if (!(frame.first().replica().equals(old.id) && frame.first().counter() > cut)
+                    && FrameCodec.readAlone(frame)
+                            instanceof Decoded.Value<Tagged<Transaction>>(var tagged)) {
+                replay.addShared(tagged.payload());
+            }
+        }
+    }
+
+    /// Passes over an update that was reissued or listed before.
+    void pass(Tagged<Transaction> update) {
+        replay.pass(update.payload());
+    }
+
     /// Returns the last response.
     Response reissue(Tagged<Transaction> update, ReplicaId... since) {
+        var response = ask(update, since);
+        pass(update);
+        return response;
+    }
+
+    private Response ask(Tagged<Transaction> update, ReplicaId... since) {
         var noted = new TreeSet<Integer>();
         while (true) {
             var response =
-                    machine.ask(id -> new Input.Reissue(id, update, List.of(since), dots, noted));
+                    machine.ask(id ->
+                            new Input.Reissue(
+                                    id, update, List.of(since), dots, replay.keys(), noted));
             if (response instanceof Response.NotReissued(var why, var isFinal)) {
                 if (isFinal) {
                     listed.add(update);

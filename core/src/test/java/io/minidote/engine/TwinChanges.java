@@ -50,10 +50,6 @@ final class TwinChanges {
     /// Begins each new element of a list.
     String side = "";
 
-    /// Whether it draws removals that win over concurrent updates. The cluster keeps no trace of
-    /// them once they are stable, so they can't win against a forgotten node.
-    boolean drawsWinningRemovals = true;
-
     TwinChanges(Random random) {
         this.random = random;
     }
@@ -66,7 +62,7 @@ final class TwinChanges {
     Change<?, ?, ?> next(DataType<?, ?, ?> type) {
         var name = name(type, random.nextInt(5) / 4);
         if (type.reset().isPresent() && random.nextInt(8) == 0) {
-            return drawsWinningRemovals && random.nextInt(4) == 0
+            return random.nextInt(4) == 0
                     ? change(name, Deletions.TYPE, Deletions.Operation.DELETE)
                     : change(name, Expiry.TYPE, life());
         }
@@ -86,7 +82,7 @@ final class TwinChanges {
     }
 
     private Expiry.Operation life() {
-        return drawsWinningRemovals && random.nextInt(3) == 0
+        return random.nextInt(3) == 0
                 ? new Expiry.Operation.Persist()
                 : new Expiry.Operation.ExpireAt(FAR + random.nextInt(100));
     }
@@ -114,11 +110,10 @@ final class TwinChanges {
     }
 
     private Object operation(DataType<?, ?, ?> type) {
-        var removeWins = type == RemoveWinsSet.TYPE || type == DisableWinsFlag.TYPE;
         if (type.reset().isPresent() && random.nextInt(9) == 0) {
             return type.reset().orElseThrow();
         }
-        var adds = random.nextInt(5) < 3 || removeWins && !drawsWinningRemovals;
+        var adds = random.nextInt(5) < 3;
         return switch (type.empty()) {
             case ResettableCounter _ ->
                     new ResettableCounter.Operation.Increment(1 + random.nextInt(9));
@@ -285,10 +280,6 @@ final class TwinChanges {
                                                                                 Bytes.of(side + n),
                                                                                 Bytes.of(n)))
                                                                 .toList()),
-                                        () ->
-                                                drawsWinningRemovals
-                                                        ? new RecursiveResetMap.Operation.Delete(
-                                                                words())
-                                                        : new RecursiveResetMap.Operation.Reset()));
+                                        () -> new RecursiveResetMap.Operation.Delete(words())));
     }
 }

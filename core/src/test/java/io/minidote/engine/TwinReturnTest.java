@@ -3,6 +3,10 @@ package io.minidote.engine;
 import static io.minidote.engine.RemovalScenario.unshared;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.state.Location;
+import io.minidote.crdt.StringValue;
+import io.minidote.crdt.Field;
+import io.minidote.state.View;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
@@ -53,14 +57,13 @@ class TwinReturnTest {
             var returned = new Twin(type, seed, true);
             for (var number = 0; number < 2; number++) {
                 var key = TwinChanges.name(type, number);
-                if (!returned.inList.contains(key)) {
+                if (!returned.inList.contains(key) && !returned.traceless.contains(key)) {
                     compared++;
-                    var withLife = returned.isQuiet || !returned.emptied.contains(key);
-                    assertThat(returned.shown(type, key, withLife))
+                    assertThat(returned.shown(type, key))
                             .as(
                                     "%s of seed %d after%n%s",
                                     key, seed, String.join("\n", returned.story))
-                            .isEqualTo(healed.shown(type, key, withLife));
+                            .isEqualTo(healed.shown(type, key));
                 }
             }
             if (returned.isQuiet && type != BoundedCounter.TYPE) {
@@ -74,8 +77,9 @@ class TwinReturnTest {
         final Cluster cluster = Cluster.running("a", "c");
         final Set<Bytes> inList = new TreeSet<>();
 
-        /// The cluster drops the time to live of an empty key, whichever side has emptied it.
-        final Set<Bytes> emptied = new TreeSet<>();
+        /// The keys at which the cluster has made a winning deletion, or has dropped a time to
+        /// live, of a key or field that the other side did not have. Neither side has a trace.
+        final Set<Bytes> traceless = new TreeSet<>();
 
         final List<String> story = new ArrayList<>();
 
@@ -105,17 +109,15 @@ class TwinReturnTest {
             cluster.settle();
             cluster.isolate("c");
             story.add("cut");
+            var atCut = cluster.machine("c").view;
             for (var left = 4 + random.nextInt(12); left > 0; left--) {
                 var isHub = !isQuiet && random.nextInt(3) == 0;
                 changes.side = isHub ? "a" : "c";
-                changes.drawsWinningRemovals = !isHub;
-                var node = isHub ? "a" : "c";
-                var before = existing(node);
-                write(node);
-                before.removeAll(existing(node));
-                emptied.addAll(before);
+                write(isHub ? "a" : "c");
+                if (isHub) {
+                    findTraceless(atCut);
+                }
             }
-            changes.drawsWinningRemovals = true;
             if (forgets) {
                 comeBack(isTwice);
             } else {
@@ -129,15 +131,28 @@ class TwinReturnTest {
             cluster.settle();
         }
 
-        private Set<Bytes> existing(String node) {
-            var names =
-                    new TreeSet<>(List.of(TwinChanges.name(type, 0), TwinChanges.name(type, 1)));
-            names.removeIf(name ->
-                    !cluster.machine(node)
-                            .view
-                            .read(new Key<>(TwinChanges.BUCKET, name, type))
-                            .exists());
-            return names;
+        /// The cluster still has its traces while the other side is a member.
+        private void findTraceless(View atCut) {
+            var hub = cluster.machine("a").view.objects();
+            for (var name : List.of(TwinChanges.name(type, 0), TwinChanges.name(type, 1))) {
+                var at = new Location(TwinChanges.BUCKET, name);
+                var isRemoved =
+                        hub.get(at.object(Deletions.TYPE)).value()
+                                || hub.get(at.expiry()).exists()
+                                        && !hub.get(at.object(type)).exists();
+                if (isRemoved && !atCut.read(at.object(type)).exists()) {
+                    traceless.add(name);
+                }
+                var map = hub.get(at.map());
+                for (var field : map.names()) {
+                    var string = new Field<>(field.key(), StringValue.TYPE);
+                    if ((field.type() == Deletions.TYPE
+                                    || field.type() == Expiry.TYPE && !map.get(string).exists())
+                            && !atCut.read(at.map()).get(string).exists()) {
+                        traceless.add(name);
+                    }
+                }
+            }
         }
 
         private void write(String node) {
@@ -169,22 +184,22 @@ class TwinReturnTest {
             var old = forget(33);
             var updates = updates(old);
             if (!isTwice) {
-                reissue(updates);
+                reissue(old, updates, 0, updates.size());
                 return;
             }
             var some = crashes.nextInt(updates.size() + 1);
-            var rest = new ArrayList<>(reissue(updates.subList(0, some)));
+            var rest = new ArrayList<>(reissue(old, updates, 0, some));
             cluster.settle();
             cluster.isolate("c");
-            rest.addAll(reissue(updates.subList(some, updates.size())));
+            rest.addAll(reissue(old, updates, some, updates.size()));
             writeAlone();
             var first = forget(34);
-            reissue(rest, first);
-            reissue(
+            reissue(old, rest, 0, rest.size(), first);
+            var own =
                     updates(first).stream()
                             .filter(update -> !(update.payload() instanceof Transaction.Reissued))
-                            .toList(),
-                    first);
+                            .toList();
+            reissue(first, own, 0, own.size(), first);
         }
 
         private Machine forget(long incarnation) {
@@ -199,23 +214,39 @@ class TwinReturnTest {
         }
 
         private List<Tagged<Transaction>> updates(Machine old) {
-            var cut = cluster.machine("c").view.membership().retired().get(old.id).at();
-            return unshared(old, cut).stream()
+            return unshared(old, cut(old)).stream()
                     .flatMap(whole -> Sections.split(whole).stream())
                     .toList();
         }
 
+        private long cut(Machine old) {
+            return cluster.machine("c").view.membership().retired().get(old.id).at();
+        }
+
+        private Successor successor(
+                Machine old, List<Tagged<Transaction>> done, Machine... earlier) {
+            var successor = new Successor(cluster.machine("c"), earlier);
+            successor.read(old, cut(old));
+            done.forEach(successor::pass);
+            return successor;
+        }
+
         /// Returns the updates that are not listed.
         private List<Tagged<Transaction>> reissue(
-                List<Tagged<Transaction>> updates, Machine... earlier) {
+                Machine old,
+                List<Tagged<Transaction>> updates,
+                int from,
+                int to,
+                Machine... earlier) {
             var machine = cluster.machine("c");
-            var successor = new Successor(machine, earlier);
+            var successor = successor(old, updates.subList(0, from), earlier);
             var reissued = new ArrayList<Tagged<Transaction>>();
-            for (var update : updates) {
+            for (var i = from; i < to; i++) {
+                var update = updates.get(i);
                 if (crashes.nextInt(8) == 0) {
                     machine.restart();
                     cluster.settle();
-                    successor = new Successor(machine, earlier);
+                    successor = successor(old, updates.subList(0, i), earlier);
                 }
                 var response =
                         successor.reissue(
@@ -228,30 +259,24 @@ class TwinReturnTest {
                     assertThat(response).isInstanceOf(Response.Updated.class);
                     reissued.add(update);
                 }
-                successor.notes.forEach(note -> inList.add(note.effect().key().key()));
+                // A note on possible concurrent updates excuses nothing if there were none.
+                successor.notes.stream()
+                        .filter(note -> !isQuiet || !note.text().contains("if there was one"))
+                        .forEach(note -> inList.add(note.effect().key().key()));
             }
             return reissued;
         }
 
-        <S extends Crdt<S, O, E>, O, E> List<Object> shown(
-                DataType<S, O, E> type, Bytes name, boolean withLife) {
+        <S extends Crdt<S, O, E>, O, E> List<Object> shown(DataType<S, O, E> type, Bytes name) {
             var key = new Key<>(TwinChanges.BUCKET, name, type);
             var view = cluster.machine("a").view;
             var state = view.read(key);
             assertThat(cluster.machine("c").value(key)).isEqualTo(state.value());
             var life = view.read(new Key<>(TwinChanges.BUCKET, name, Expiry.TYPE));
-            return List.of(value(state), withLife && state.exists() ? life.value() : "");
+            return List.of(value(state), state.exists() ? life.value() : "");
         }
 
         private Object value(Crdt<?, ?, ?> state) {
-            if (state instanceof Sequence list && !isQuiet) {
-                // Concurrent inserts at one place have an arbitrary order.
-                var all = list.value().stream().map(Bytes::text).toList();
-                return List.of(
-                        new TreeSet<>(all),
-                        all.stream().filter(each -> each.matches("a?\\d+")).toList(),
-                        all.stream().filter(each -> each.matches("c?\\d+")).toList());
-            }
             if (state instanceof EntryStream stream) {
                 var shown = new ArrayList<Object>(stream.value());
                 for (var name : stream.groupNames()) {

@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.execution.ArchiveReplay;
 import io.minidote.clock.Dot;
 import io.minidote.runtime.ArchivedWrites;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -183,7 +184,9 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                         ? new CommonPast.Bounds(retired, retired)
                         : commonPast(log, divergence.get());
         var cut = common.certain();
-        var reading = new Reading(by, common, divergence.map(it -> it.after(cut)), notes, before);
+        var replay = log.replay(origin, cut);
+        var reading =
+                new Reading(by, common, divergence.map(it -> it.after(cut)), replay, notes, before);
         var from = log.read(origin, reading::next);
         if (from <= cut + 1) {
             return reading.last;
@@ -298,6 +301,7 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         private final ReplicaId by;
         private final CommonPast.Bounds common;
         private final Optional<Divergence> divergence;
+        private final ArchiveReplay replay;
         private final SkippedChangesFile notes;
         private final ReissuedDots dots = reissuedDots();
 
@@ -312,21 +316,26 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                 ReplicaId by,
                 CommonPast.Bounds common,
                 Optional<Divergence> divergence,
+                ArchiveReplay replay,
                 SkippedChangesFile notes,
                 ReissueProgress before)
                 throws IOException {
             this.by = by;
             this.common = common;
             this.divergence = divergence;
+            this.replay = replay;
             this.notes = notes;
             last = before;
         }
 
         /// A reissue is passed over if its original is in an archive, which was read before.
         void next(Tagged<Transaction> whole, int frameBytes) {
-            if (whole.first().counter() <= common.certain()
-                    || whole.payload() instanceof Transaction.Reissued reissue
-                            && archived.contains(dots.nameInEffects(reissue.of()))) {
+            if (whole.first().counter() <= common.certain()) {
+                return;
+            }
+            if (whole.payload() instanceof Transaction.Reissued reissue
+                    && archived.contains(dots.nameInEffects(reissue.of()))) {
+                replay.pass(reissue);
                 return;
             }
             try {
@@ -336,6 +345,7 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                 }
                 for (var section : Sections.split(whole)) {
                     nextSection(section, frameBytes);
+                    replay.pass(section.payload());
                 }
                 show(last);
             } catch (InterruptedException stopped) {
@@ -372,7 +382,7 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                 switch (ask(
                         update,
                         frameBytes,
-                        id -> new Input.Reissue(id, update, since, dots, noted))) {
+                        id -> new Input.Reissue(id, update, since, dots, replay.keys(), noted))) {
                     case Response.Updated(_, var result) -> {
                         if (result instanceof ReissuedDots.Span span) {
                             dots.add(span);

@@ -1,6 +1,9 @@
 package io.minidote.node;
 
 import java.time.Duration;
+import java.util.stream.Stream;
+import io.minidote.crdt.Expiry;
+import io.minidote.state.Location;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.Key;
 import static io.minidote.node.Nodes.LONG;
@@ -181,6 +184,55 @@ class ReturnTest {
                     .containsOnlyOnce("it has replaced the concurrent value 'older'")
                     .contains("3 changes were replayed, 3 are listed for you, and 0")
                     .doesNotContain("coffee");
+        }
+    }
+
+    /// The life of one key is in the archived snapshot, that of the other in the log after it.
+    @Test
+    void aRepeatedIncrementKeepsTheTimeToLiveOfADeletedKey() throws IOException {
+        var until = Instant.now().plusSeconds(3600).toEpochMilli();
+        var saved = new Location(SET.bucket(), Bytes.of("saved"));
+        var logged = new Location(SET.bucket(), Bytes.of("logged"));
+        var one = new StringValue.Operation.Increment(1);
+        try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
+            var a = nodes.get("a");
+            var c = nodes.get("c");
+            var before = c.storage().replica();
+            for (var key : List.of(saved, logged)) {
+                Nodes.update(
+                        a,
+                        VectorClock.EMPTY,
+                        new Change<>(key.string(), one),
+                        new Change<>(key.expiry(), new Expiry.Operation.ExpireAt(until)));
+                await().atMost(LONG).until(() -> c.view().read(key.string()).exists());
+                if (key.equals(saved)) {
+                    told(c, "save", "--wait");
+                }
+            }
+            cutOff(nodes);
+            for (var key : List.of(saved, logged)) {
+                Nodes.update(c, VectorClock.EMPTY, new Change<>(key.string(), one));
+                Nodes.update(
+                        a,
+                        VectorClock.EMPTY,
+                        new Change<>(key.string(), new StringValue.Operation.Reset()));
+            }
+            forget(nodes);
+            await().atMost(LONG)
+                    .until(() ->
+                            Stream.of(saved, logged)
+                                    .noneMatch(
+                                            key -> a.view().objects().get(key.expiry()).exists()));
+            nodes.open("c");
+
+            await().atMost(LONG).until(() -> a.view().read(logged.string()).exists());
+            assertThat(a.view().read(saved.expiry()).value()).isEqualTo(until);
+            assertThat(a.view().read(logged.expiry()).value()).isEqualTo(until);
+            await().atMost(LONG)
+                    .ignoreExceptions()
+                    .untilAsserted(() ->
+                            assertThat(notes(nodes, before))
+                                    .contains("it expires at " + Instant.ofEpochMilli(until)));
         }
     }
 

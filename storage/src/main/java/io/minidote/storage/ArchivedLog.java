@@ -1,6 +1,8 @@
 package io.minidote.storage;
 
 import java.util.function.ObjIntConsumer;
+import io.minidote.codec.SavedCodec;
+import io.minidote.execution.ArchiveReplay;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -76,6 +78,65 @@ public final class ArchivedLog {
                     }
                     each.accept(collector.next(tagged), frame.bytes().length());
                 });
+    }
+
+    /// Reads the state that the updates of `origin` after `cut` had seen at their keys. The oldest
+    /// snapshot is used, because it has the fewest of these updates.
+    public ArchiveReplay replay(ReplicaId origin, long cut) throws IOException {
+        var replay = new ArchiveReplay();
+        var _ =
+                read(
+                        origin,
+                        (whole, _) -> {
+                            if (whole.first().counter() > cut) {
+                                replay.expect(whole.payload());
+                            }
+                        });
+        if (replay.keys().isEmpty()) {
+            return replay;
+        }
+        var saved = addOldestSnapshot(replay, origin, cut);
+        Consumer<Frame> each =
+                frame -> {
+                    var first = frame.first();
+                    if (!saved.contains(first)
+                            && !(first.replica().equals(origin) && first.counter() > cut)
+                            && FrameCodec.readAlone(frame)
+                                    instanceof Decoded.Value<Tagged<Transaction>>(var tagged)) {
+                        replay.addShared(tagged.payload());
+                    }
+                };
+        var recovery = new Recovery(log, 0, each, Progress.SILENT);
+        try {
+            recovery.read();
+        } finally {
+            Segments.close(recovery.segments());
+        }
+        return replay;
+    }
+
+    /// Returns the clock of the snapshot, which is empty if there is no undamaged one.
+    private VectorClock addOldestSnapshot(ArchiveReplay replay, ReplicaId origin, long cut)
+            throws IOException {
+        for (var name : snapshots.list()) {
+            if (SnapshotFormat.isFileName(name)) {
+                var stored = new StoredSnapshot(snapshots, name, SnapshotFormat.logIndex(name));
+                try {
+                    stored.check(Progress.SILENT);
+                } catch (CorruptFile _) {
+                    continue;
+                }
+                var clock = stored.summary().view().clock();
+                var shared = clock.cutTo(origin, cut);
+                var reader = SavedCodec.Reader.streaming(it -> replay.addSaved(it, clock, shared));
+                try (var chunks = stored.chunks(Progress.SILENT)) {
+                    chunks.allInto(reader, Runnable::run);
+                }
+                var _ = reader.finish();
+                return clock;
+            }
+        }
+        return VectorClock.EMPTY;
     }
 
     /// Adds the reissues of a successor whose log is this one.

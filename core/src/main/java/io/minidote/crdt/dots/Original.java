@@ -36,6 +36,9 @@ public final class Original {
         boolean sawUnsent(ReplicaId origin);
     }
 
+    /// Ends a note that stands once for a key.
+    public static final String ALSO_LATER = "; that also holds for later updates of the key";
+
     private final Past past;
     private final Dot dot;
     private final Stamp stamp;
@@ -95,6 +98,11 @@ public final class Original {
     /// healed partition.
     public void note(String difference) {
         notes.accept(difference);
+    }
+
+    /// Notes a difference that each later update of the key may have, too.
+    public void noteOnce(String difference) {
+        note(difference + ALSO_LATER);
     }
 
     /// The same for a field or member, whose name precedes its notes.

@@ -47,11 +47,15 @@ public record RemoveWinsDots(DotSet adds, DotSet removes) implements Weighed {
         return new RemoveWinsDots(adds.without(saw), removes.without(saw));
     }
 
-    /// Whether an add of a forgotten replica is to be reissued: see `Crdt.again`.
+    /// Whether an add of a forgotten replica is to be reissued: see `Crdt.again`. A stable remove
+    /// has left no dots.
     public boolean takesAdd(Original original) {
         if (!original.sawAll(removes)) {
             original.note("it has lost against a concurrent remove");
             return false;
+        }
+        if (isEmpty()) {
+            original.noteOnce("a concurrent remove, if there was one, no longer wins over it");
         }
         return !there() || original.sawAll(adds);
     }

@@ -59,8 +59,12 @@ final class Reissue {
         switch (change) {
             case JsonEffect.Remove _ -> replace(new JsonEffect.Remove(path), node);
             case JsonEffect.Clear _ -> replace(new JsonEffect.Clear(path), node);
-            case JsonEffect.Edited(_, _, var edit) ->
-                    add(new JsonEffect.Edited(path, node.nextRank(), edit));
+            case JsonEffect.Edited(_, var rank, var edit) -> {
+                if (rank != node.nextRank()) {
+                    original.noteOnce("it is applied after concurrent changes of the value");
+                }
+                add(new JsonEffect.Edited(path, node.nextRank(), edit));
+            }
             case JsonEffect.RemoveRange(_, var first, var last, var array) ->
                     removeRange(
                             new JsonEffect.RemoveRange(

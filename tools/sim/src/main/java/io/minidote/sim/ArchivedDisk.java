@@ -4,6 +4,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.HashSet;
 import java.util.Set;
+import io.minidote.state.ArchivedKeys;
 import io.minidote.clock.Dot;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.storage.ArchivedLog;
@@ -179,7 +180,9 @@ final class ArchivedDisk {
                 Duration.ofSeconds(5),
                 List.of(),
                 List.of(),
-                (id, _) -> new Input.Reissue(id, update, node.since(replica), known, noted),
+                (id, _) ->
+                        new Input.Reissue(
+                                id, update, node.since(replica), known, new ArchivedKeys(), noted),
                 new Asker() {
                     @Override
                     public void answered(Response response) {

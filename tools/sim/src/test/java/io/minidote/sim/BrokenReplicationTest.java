@@ -414,6 +414,7 @@ class BrokenReplicationTest {
                                                                     var update,
                                                                     var since,
                                                                     var dots,
+                                                                    var keys,
                                                                     var noted)
                                                     && isMarked(update)) {
                                                 doubled.add(
@@ -422,6 +423,7 @@ class BrokenReplicationTest {
                                                                 later(update),
                                                                 since,
                                                                 dots,
+                                                                keys,
                                                                 noted));
                                             }
                                         }
@@ -460,6 +462,7 @@ class BrokenReplicationTest {
                                                         var update,
                                                         var since,
                                                         var dots,
+                                                        var keys,
                                                         var noted)) {
                                             var part =
                                                     update.payload()
@@ -469,7 +472,12 @@ class BrokenReplicationTest {
                                                                                     Mark
                                                                                             .counter()));
                                             return new Input.Reissue(
-                                                    id, update.with(part), since, dots, noted);
+                                                    id,
+                                                    update.with(part),
+                                                    since,
+                                                    dots,
+                                                    keys,
+                                                    noted);
                                         }
                                         return input;
                                     }
@@ -535,7 +543,8 @@ class BrokenReplicationTest {
                                         var others = new ArrayList<Input>();
                                         for (var input : inputs) {
                                             if (input
-                                                    instanceof Input.Reissue(var id, _, _, _, _)) {
+                                                    instanceof
+                                                    Input.Reissue(var id, _, _, _, _, _)) {
                                                 answers.add(
                                                         new Action.Reply(
                                                                 id,

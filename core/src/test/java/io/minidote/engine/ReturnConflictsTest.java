@@ -1,0 +1,175 @@
+package io.minidote.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.crdt.Sequence;
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Deletions;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.Field;
+import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.StringValue;
+import io.minidote.replica.Change;
+import io.minidote.replica.Intent;
+import io.minidote.state.Location;
+import io.minidote.state.View;
+import io.minidote.transaction.Sections;
+import io.minidote.transaction.Transaction;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// A forgotten node has changed content that the cluster has removed or changed meanwhile.
+class ReturnConflictsTest {
+
+    private static final Location KEY = new Location(Bytes.of("0"), Bytes.of("limit"));
+    private static final Field<StringValue, StringValue.Operation, StringValue.Effect> FIELD =
+            new Field<>(Bytes.of("f"), StringValue.TYPE);
+    private static final Field<Expiry, Expiry.Operation, Expiry.Operation> LIFE =
+            new Field<>(FIELD.key(), Expiry.TYPE);
+    private static final StringValue.Operation ONE = new StringValue.Operation.Increment(1);
+    private static final Change<?, ?, ?> INCR = new Change<>(KEY.string(), ONE);
+    private static final long FAR = 4_000_000_000_000L;
+
+    private final Cluster cluster = Cluster.running("a", "c");
+    private List<Tagged<Transaction>> updates = List.of();
+
+    @Test
+    void aCounterThatHasExpiredStaysExpired() {
+        write("a", INCR, expireAt(in(15_000)));
+        cut();
+        write("c", INCR);
+        var successor = comeBack();
+
+        updates.forEach(successor::reissue);
+        cluster.settle();
+
+        assertThat(view().read(KEY.string()).exists()).isFalse();
+        assertThat(successor.notes).hasSize(1);
+    }
+
+    @Test
+    void aRemovedFieldKeepsItsLife() {
+        write(
+                "a",
+                inField(FIELD.change(ONE)),
+                inField(LIFE.change(new Expiry.Operation.ExpireAt(FAR))));
+        cut();
+        write("c", inField(FIELD.change(ONE)));
+        write("a", new Change<>(KEY.map(), new RecursiveResetMap.Operation.Remove(List.of(FIELD))));
+        var successor = comeBack();
+
+        updates.forEach(successor::reissue);
+        cluster.settle();
+
+        assertThat(view().read(KEY.map()).get(FIELD).value()).isEqualTo(Bytes.of(1));
+        assertThat(view().read(KEY.map()).get(LIFE).value()).isEqualTo(FAR);
+    }
+
+    @Test
+    void aWinningDeletionIsNotedOnce() {
+        write("a", INCR);
+        cut();
+        write("c", INCR);
+        write("c", INCR);
+        write("a", new Change<>(KEY.object(Deletions.TYPE), Deletions.Operation.DELETE));
+        var successor = comeBack();
+
+        updates.forEach(successor::reissue);
+
+        assertThat(successor.notes).hasSize(1);
+    }
+
+    @Test
+    void aKeyThatIsCollectedDuringASlowRepetitionIsNoted() {
+        cut();
+        write("c", INCR, expireAt(in(15_000)));
+        write("c", INCR, expireAt(FAR));
+        var successor = comeBack();
+
+        successor.reissue(updates.getFirst());
+        assertThat(successor.notes).isEmpty();
+        cluster.settle();
+        cluster.settle();
+        successor.reissue(updates.getLast());
+
+        assertThat(successor.notes).hasSize(1);
+    }
+
+    @Test
+    void ofPushesBesideAConcurrentOneTheFirstIsNoted() {
+        write("a", push("shared"));
+        cut();
+        write("a", push("a"));
+        write("c", push("c1"));
+        write("c", push("c2"));
+        var successor = comeBack();
+
+        updates.forEach(successor::reissue);
+
+        assertThat(successor.notes)
+                .extracting(Successor.Note::text)
+                .containsExactly("concurrent elements at the same place may have another order");
+    }
+
+    private static Change<?, ?, ?> push(String element) {
+        return new Change<>(
+                KEY.object(Sequence.TYPE),
+                Sequence.Operation.Insert.elements(-1, List.of(Bytes.of(element))));
+    }
+
+    private long in(long millis) {
+        return cluster.now.toEpochMilli() + millis;
+    }
+
+    private static Change<?, ?, ?> expireAt(long millis) {
+        return new Change<>(KEY.expiry(), new Expiry.Operation.ExpireAt(millis));
+    }
+
+    private static Change<?, ?, ?> inField(Field.Change<?, ?, ?> change) {
+        return new Change<>(KEY.map(), new RecursiveResetMap.Operation.Update(change));
+    }
+
+    private View view() {
+        return cluster.machine("a").view;
+    }
+
+    private void write(String node, Change<?, ?, ?>... changes) {
+        cluster.machine(node)
+                .update(
+                        VectorClock.EMPTY,
+                        writing -> {
+                            List.of(changes).forEach(change -> change.on(writing));
+                            return new Intent.Outcome.Done(0);
+                        });
+        cluster.pass(5);
+    }
+
+    private void cut() {
+        cluster.settle();
+        cluster.isolate("c");
+    }
+
+    private Successor comeBack() {
+        var old = cluster.machine("c");
+        cluster.settle();
+        cluster.machine("a").forgetByForce("c");
+        cluster.settle();
+        cluster.wipe("c", 33);
+        cluster.heal("c");
+        cluster.settle();
+        var cut = view().membership().retired().get(old.id).at();
+        updates =
+                RemovalScenario.unshared(old, cut).stream()
+                        .flatMap(whole -> Sections.split(whole).stream())
+                        .filter(update ->
+                                update.payload().effects().stream()
+                                        .anyMatch(it ->
+                                                it.key().key().equals(KEY.key()) && !it.removes()))
+                        .toList();
+        var successor = new Successor(cluster.machine("c"));
+        successor.read(old, cut);
+        return successor;
+    }
+}
