@@ -7,6 +7,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Original.Share;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.membership.Membership;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
 
@@ -21,11 +22,15 @@ final class ArchivedPast implements Original.Past {
 
     private final VectorClock delivered;
 
+    private final Membership membership;
+
     /// Whether an answer has depended on a reissue that was pruned from its log.
     private boolean isUncertain;
 
     /// @param start the stamp of the first reissued effect
-    ArchivedPast(Tagged<Transaction> update, ReissuedDots dots, Stamp start) {
+    ArchivedPast(
+            Tagged<Transaction> update, ReissuedDots dots, Stamp start, Membership membership) {
+        this.membership = membership;
         this.update = update;
         this.dots = dots;
         first = start.first();
@@ -81,6 +86,12 @@ final class ArchivedPast implements Original.Past {
     public boolean sawUnsent(ReplicaId origin) {
         return !origin.name().equals(first.replica().name())
                 && update.seen().get(origin) > delivered.get(origin);
+    }
+
+    @Override
+    public boolean sawRetired() {
+        return membership.retired().entrySet().stream()
+                .allMatch(each -> update.seen().get(each.getKey()) >= each.getValue().at());
     }
 
     boolean sawUnsent() {

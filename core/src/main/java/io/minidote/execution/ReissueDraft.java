@@ -70,7 +70,7 @@ public final class ReissueDraft {
         this.keys = keys;
         this.start = start;
         this.now = now;
-        past = new ArchivedPast(update, dots, start);
+        past = new ArchivedPast(update, dots, start, state.membership());
         sawUnsent = past.sawUnsent();
         var originals = update.payload().effects();
         for (var i = 0; i < originals.size(); i++) {

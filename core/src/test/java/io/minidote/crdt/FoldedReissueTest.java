@@ -9,6 +9,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.TotalsFold;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -30,6 +31,30 @@ class FoldedReissueTest {
                 new RecursiveResetMap.Operation.Update(
                         new Field<>(Bytes.of("f"), StringValue.TYPE)
                                 .change(new StringValue.Operation.Increment(3))));
+    }
+
+    /// An unseen reset and an unseen increment may have restored the sum.
+    @Test
+    void aResetThatIsJudgedByTheSumIsNoted() {
+        var type = StringValue.TYPE;
+        var increment = new StringValue.Operation.Increment(1);
+        var reset =
+                effect(
+                        applied(type.empty(), increment, FORGOTTEN),
+                        new StringValue.Operation.Reset(),
+                        FORGOTTEN);
+        var notes = new ArrayList<String>();
+        var again =
+                applied(type.empty(), increment, OTHER)
+                        .foldTotals(TotalsFold.of(Set.of(FORGOTTEN, OTHER), VectorClock.EMPTY))
+                        .again(
+                                reset,
+                                Originals.of(
+                                        dot -> dot.replica().equals(FORGOTTEN),
+                                        new HybridTime(2),
+                                        notes::add));
+        assertThat(again).isInstanceOf(Prepared.Effect.class);
+        assertThat(notes).singleElement().asString().contains("retired replica");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Original.Share;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Upgrade;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /// Makes the [Original] of an effect that names no reissued events.
@@ -16,6 +17,10 @@ final class Originals {
     private Originals() {}
 
     static Original of(Predicate<Dot> saw, HybridTime time) {
+        return of(saw, time, _ -> {});
+    }
+
+    static Original of(Predicate<Dot> saw, HybridTime time, Consumer<String> notes) {
         var past =
                 new Original.Past() {
                     @Override
@@ -39,9 +44,14 @@ final class Originals {
                     public boolean sawUnsent(ReplicaId origin) {
                         return false;
                     }
+
+                    @Override
+                    public boolean sawRetired() {
+                        return false;
+                    }
                 };
         var dot = new Dot(new ReplicaId("successor", 1), 1);
         return new Original(
-                past, dot, new Stamp(dot, dot, VectorClock.EMPTY, time), Upgrade.LEVEL, _ -> {});
+                past, dot, new Stamp(dot, dot, VectorClock.EMPTY, time), Upgrade.LEVEL, notes);
     }
 }

@@ -18,9 +18,12 @@ import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Deletions;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Expiry;
+import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.Sequence;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.membership.Folds;
+import io.minidote.membership.Release;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Sections;
@@ -31,6 +34,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -73,6 +77,15 @@ class TwinReturnTest {
         assertThat(compared).isGreaterThan(SEEDS / 2);
     }
 
+    /// The sums of a HyperLogLog can't show that a reset had seen its folded total.
+    @Test
+    void aResetThatHadSeenAllRetiredReplicasIsRepeatedAfterTheFold() {
+        var returned = new Twin(HyperLogLog.TYPE, 16, true);
+        assertThat(returned.folds && returned.isQuiet).isTrue();
+        assertThat(returned.emptied).isNotEmpty();
+        assertThat(returned.inList).isEmpty();
+    }
+
     private static final class Twin {
         final Cluster cluster = Cluster.running("a", "c");
         final Set<Bytes> inList = new TreeSet<>();
@@ -85,6 +98,9 @@ class TwinReturnTest {
 
         /// Whether only the node that is cut off writes.
         final boolean isQuiet;
+
+        /// Whether the cluster folds the totals of the forgotten replica before its node returns.
+        private final boolean folds;
 
         int listed;
 
@@ -101,6 +117,14 @@ class TwinReturnTest {
             crashes = new Random(random.nextLong());
             changes = new TwinChanges(random);
             var isTwice = seed % 3 == 2;
+            folds = !isTwice && seed % 8 < 4;
+            if (folds) {
+                for (var node : List.of("a", "c")) {
+                    cluster.releases.put(node, Release.ANNOUNCED);
+                    cluster.machine(node).restart();
+                }
+                cluster.settle();
+            }
             // Later indexes would name other elements if concurrent inserts had another order.
             isQuiet = seed % 4 == 0 || isTwice && type == Sequence.TYPE;
             for (var left = random.nextInt(10); left > 0; left--) {
@@ -207,6 +231,11 @@ class TwinReturnTest {
             cluster.settle();
             cluster.machine("a").forgetByForce("c");
             cluster.settle();
+            if (folds) {
+                var view = cluster.machine("a").view;
+                assertThat(Folds.of(view.objects().get(Folds.KEY)).within(view.stable()))
+                        .contains(old.id);
+            }
             cluster.wipe("c", incarnation);
             cluster.heal("c");
             cluster.settle();

@@ -34,6 +34,10 @@ public final class Original {
 
         /// Whether the original had seen events of another node that the cluster lacks.
         boolean sawUnsent(ReplicaId origin);
+
+        /// Whether the original had seen all events of all retired replicas, and so each [folded
+        /// total][TotalsFold].
+        boolean sawRetired();
     }
 
     /// Ends a note that stands once for a key.

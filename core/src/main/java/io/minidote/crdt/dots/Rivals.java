@@ -86,7 +86,8 @@ public final class Rivals {
     /// may still be reissued.
     ///
     /// Clients of the successor may have incremented between reissued increments. The sums show
-    /// whether they have. They also decide for a [folded total][TotalsFold], which has no dots.
+    /// whether they have. They also decide for a [folded total][TotalsFold], which has no dots,
+    /// unless the original had seen all retired replicas.
     public static boolean sawAll(
             OriginTotals totals, List<OriginTotals.Seen> seen, Original original) {
         if (seen.stream().anyMatch(each -> original.past().sawUnsent(each.origin()))) {
@@ -101,11 +102,20 @@ public final class Rivals {
                 isCertain &= share(entry, 0, original) == Share.ALL;
             }
         }
-        // The totals of a HyperLogLog are all 0, so that sum says nothing about a folded total.
+        if (isCertain) {
+            return true;
+        }
         var sum = sum(totals.seen());
-        return isCertain
-                || Sums.compare(sum, sum(seen)) == 0
-                        && !(totals.hasFolded() && sum.equals(Sums.ZERO));
+        if (Sums.compare(sum, sum(seen)) != 0) {
+            return false;
+        }
+        if (totals.hasFolded() && !original.past().sawRetired()) {
+            if (sum.equals(Sums.ZERO)) {
+                return false; // the totals of a HyperLogLog are all 0
+            }
+            original.note("it may have replaced concurrent increments of a retired replica");
+        }
+        return true;
     }
 
     /// Whether the original had seen one of the increments that add to the visible assignment.
@@ -127,7 +137,8 @@ public final class Rivals {
 
     private static Share share(OriginTotals.Entry entry, long after, Original original) {
         if (entry.hasFolded()) {
-            return entry.live() ? Share.SOME : Share.NONE;
+            var share = original.past().sawRetired() ? Share.ALL : Share.SOME;
+            return entry.live() ? share : Share.NONE;
         }
         var first = Math.max(entry.first(), Math.max(after, entry.undone().upTo()) + 1);
         return first > entry.last()
