@@ -38,6 +38,7 @@ final class PeerReports {
     private final ReplicaContext context;
     private final Writer writer;
     private final ClientRequests clientRequests;
+    private final ReissueFloor reissueFloor;
     private final RemovalHandler removalHandler;
     final SiteReports sites;
     final RelayedReports relayed;
@@ -64,11 +65,13 @@ final class PeerReports {
             ReplicaContext context,
             Writer writer,
             ClientRequests clientRequests,
+            ReissueFloor reissueFloor,
             RemovalHandler removalHandler,
             Accusations accusations) {
         this.context = context;
         this.writer = writer;
         this.clientRequests = clientRequests;
+        this.reissueFloor = reissueFloor;
         this.removalHandler = removalHandler;
         sites = new SiteReports(context, accusations);
         relayed = new RelayedReports(context);
@@ -245,9 +248,9 @@ final class PeerReports {
     }
 
     /// The events that the published view has in common with the views of all interactive
-    /// transactions that are open, or committed and not yet published.
+    /// transactions that are open, or committed and not yet published. Reissues hold it back, too.
     private VectorClock floor() {
-        return writer.floor(clientRequests.floor(context.published().clock()));
+        return reissueFloor.floor(writer.floor(clientRequests.floor(context.published().clock())));
     }
 
     /// Counts this replica's own report for stability, like that of any other member. Contacts take

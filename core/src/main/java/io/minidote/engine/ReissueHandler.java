@@ -34,8 +34,10 @@ final class ReissueHandler {
     private final ReplicaContext context;
     private final Writer writer;
     private final Evictor evictor;
+    private final ReissueFloor floor;
 
-    ReissueHandler(ReplicaContext context, Writer writer, Evictor evictor) {
+    ReissueHandler(ReplicaContext context, Writer writer, Evictor evictor, ReissueFloor floor) {
+        this.floor = floor;
         this.evictor = evictor;
         this.context = context;
         this.writer = writer;
@@ -95,6 +97,9 @@ final class ReissueHandler {
                         new Stamp(first, first, seen, time(update)),
                         context.time.expiry());
         var refusal = refusal(request, draft);
+        if (refusal == null || refusal instanceof Response.NotReissued) {
+            floor.hold();
+        }
         if (refusal != null) {
             context.reply(request.id(), refusal);
             return;

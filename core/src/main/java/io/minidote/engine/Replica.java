@@ -110,11 +110,17 @@ public final class Replica {
         leaveHandler = new LeaveHandler(context, writer, rightsHandler, strongHandler);
         removalHandler =
                 new RemovalHandler(context, writer, leaveHandler, faultHandler.accusations);
-        returnHandler = new ReturnHandler(context, removalHandler.removalWait);
-        reissueHandler = new ReissueHandler(context, writer, writer.evictor);
+        var reissueFloor = new ReissueFloor(context);
+        returnHandler = new ReturnHandler(context, removalHandler.removalWait, reissueFloor);
+        reissueHandler = new ReissueHandler(context, writer, writer.evictor, reissueFloor);
         peerReports =
                 new PeerReports(
-                        context, writer, clientRequests, removalHandler, faultHandler.accusations);
+                        context,
+                        writer,
+                        clientRequests,
+                        reissueFloor,
+                        removalHandler,
+                        faultHandler.accusations);
         foldHandler = new FoldHandler(context, writer);
         promptReports = new PromptReports(context, peerReports);
         upgradeHandler = new UpgradeHandler(context, writer);

@@ -22,6 +22,7 @@ final class ReturnHandler {
 
     private final ReplicaContext context;
     private final RemovalWait removalWait;
+    private final ReissueFloor floor;
 
     /// Whether the view lacks archived writes.
     private boolean lacksWrites;
@@ -30,7 +31,8 @@ final class ReturnHandler {
     private Optional<Instant> progressAt = Optional.empty();
     private Optional<String> told = Optional.empty();
 
-    ReturnHandler(ReplicaContext context, RemovalWait removalWait) {
+    ReturnHandler(ReplicaContext context, RemovalWait removalWait, ReissueFloor floor) {
+        this.floor = floor;
         this.context = context;
         this.removalWait = removalWait;
     }
@@ -42,13 +44,16 @@ final class ReturnHandler {
                 lacksWrites = true;
                 context.lifecycle.reissuing(true);
             }
-            case Input.AllReissued() -> context.ownWrites.archived(Optional.of(VectorClock.EMPTY));
+            case Input.AllReissued() -> {
+                context.ownWrites.archived(Optional.of(VectorClock.EMPTY));
+                floor.release();
+            }
         }
         step();
     }
 
     boolean isIdle() {
-        return told.isEmpty();
+        return told.isEmpty() && !floor.isHeld();
     }
 
     /// Follows the published view, and tells the node each change of its readiness.
