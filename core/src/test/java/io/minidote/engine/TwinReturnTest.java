@@ -24,6 +24,7 @@ import io.minidote.crdt.Sequence;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.membership.Folds;
 import io.minidote.membership.Release;
+import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Sections;
@@ -80,10 +81,18 @@ class TwinReturnTest {
     /// The sums of a HyperLogLog can't show that a reset had seen its folded total.
     @Test
     void aResetThatHadSeenAllRetiredReplicasIsRepeatedAfterTheFold() {
-        var returned = new Twin(HyperLogLog.TYPE, 16, true);
-        assertThat(returned.folds && returned.isQuiet).isTrue();
-        assertThat(returned.emptied).isNotEmpty();
-        assertThat(returned.inList).isEmpty();
+        var twin = new Twin(HyperLogLog.TYPE, 0, false);
+        var key = new Key<>(TwinChanges.BUCKET, Bytes.of("visitors"), HyperLogLog.TYPE);
+        var node = twin.cluster.machine("c");
+        node.update(new Change<>(key, new HyperLogLog.Operation.Add(List.of(Bytes.of("e")))));
+        twin.cluster.settle();
+        twin.cluster.isolate("c");
+        node.update(new Change<>(key, new HyperLogLog.Operation.Reset()));
+        twin.comeBack(false);
+        twin.cluster.settle();
+        assertThat(twin.folds).isTrue();
+        assertThat(twin.listed).isZero();
+        assertThat(twin.cluster.machine("a").view.read(key).exists()).isFalse();
     }
 
     private static final class Twin {
