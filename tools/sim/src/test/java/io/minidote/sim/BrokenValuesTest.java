@@ -4,6 +4,7 @@ import static io.minidote.sim.BrokenReplicas.MANY_SEEDS;
 import static io.minidote.sim.BrokenReplicas.breaking;
 import static io.minidote.sim.BrokenReplicas.checker;
 import static io.minidote.sim.BrokenReplicas.publishing;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
@@ -23,6 +24,7 @@ import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.replica.Writing;
 import io.minidote.sim.BrokenReplicas.Broken;
+import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.workload.Cart;
 import io.minidote.sim.workload.Contested;
 import io.minidote.sim.workload.Stock;
@@ -43,42 +45,42 @@ import org.junit.jupiter.api.Test;
 class BrokenValuesTest {
 
     /// As if the time of all others were ahead, but within `clock.max-drift`: a replica ignores
-    /// later times. Rarely does a silent member extend a key's life just then.
+    /// later times. In few seeds does a silent member extend a key's life just then, so the run is
+    /// scripted.
     @Test
     void whatHasExpiredGoesBeforeOthersSayThatItHas() {
-        checker("nothing gone too early")
-                .within(MANY_SEEDS)
-                .from(77)
-                .notices(
-                        breaking(real ->
-                                new Broken(real) {
-                                    @Override
-                                    Input input(Input input) {
-                                        return input instanceof Input.Received(var envelope)
-                                                        && envelope.message()
-                                                                instanceof
-                                                                PeerMessage.Delivered(
-                                                                        var clock,
-                                                                        var floor,
-                                                                        var stable,
-                                                                        var time,
-                                                                        var hears)
-                                                ? new Input.Received(
-                                                        new Envelope(
-                                                                envelope.from(),
-                                                                envelope.cluster(),
-                                                                new PeerMessage.Delivered(
-                                                                        clock,
-                                                                        floor,
-                                                                        stable,
-                                                                        HybridTime.at(
-                                                                                time.instant()
-                                                                                        .plusSeconds(
-                                                                                                30)),
-                                                                        hears)))
-                                                : input;
-                                    }
-                                }));
+        var broken =
+                breaking(real ->
+                        new Broken(real) {
+                            @Override
+                            Input input(Input input) {
+                                return input instanceof Input.Received(var envelope)
+                                                && envelope.message()
+                                                        instanceof
+                                                        PeerMessage.Delivered(
+                                                                var clock,
+                                                                var floor,
+                                                                var stable,
+                                                                var time,
+                                                                var hears)
+                                        ? new Input.Received(
+                                                new Envelope(
+                                                        envelope.from(),
+                                                        envelope.cluster(),
+                                                        new PeerMessage.Delivered(
+                                                                clock,
+                                                                floor,
+                                                                stable,
+                                                                HybridTime.at(
+                                                                        time.instant()
+                                                                                .plusSeconds(30)),
+                                                                hears)))
+                                        : input;
+                            }
+                        });
+        assertThatThrownBy(() -> MemberAwayTest.persistAtTheAbsentMember(broken))
+                .isInstanceOf(PromiseBroken.class)
+                .hasMessageContaining("nothing gone too early");
     }
 
     /// A view in which nothing is left of the set shows what there was before.

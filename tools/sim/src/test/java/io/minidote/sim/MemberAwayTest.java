@@ -12,6 +12,7 @@ import io.minidote.crdt.StringValue;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
+import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
@@ -19,6 +20,7 @@ import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.random.Chance;
 import io.minidote.sim.time.DriftingClock;
+import io.minidote.sim.workload.Mortal;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,8 +58,12 @@ class MemberAwayTest {
         }
     }
 
+    private interface Clients {
+        void schedule(Nodes nodes, Run run, Chance chance);
+    }
+
     /// The cluster `seed` makes, in which nothing else breaks.
-    private static void run(long seed, Subject.Maker maker) {
+    private static void run(long seed, Subject.Maker maker, Clients clients) {
         var chance = new Chance(seed);
         var checkers = new ArrayList<>(Checkers.all());
         checkers.add(new SessionsStayFew());
@@ -66,13 +72,33 @@ class MemberAwayTest {
         var nodes = new Nodes(3, run, network, chance.split(), maker);
         nodes.forEach(node -> run.agenda.in(0, node::start));
         run.agenda.in(BEGIN, () -> network.cutOff("c"));
+        clients.schedule(nodes, run, chance);
+        while (run.agenda.micros() < END) {
+            run.agenda.next();
+        }
+    }
+
+    private static void logIn(Nodes nodes, Run run, Chance chance) {
         for (var at = SECOND; at < END; at += BETWEEN_SESSIONS) {
             var name = Bytes.of("session " + at);
             run.agenda.in(at, () -> write(nodes, run, chance.below(2), name));
         }
-        while (run.agenda.micros() < END) {
-            run.agenda.next();
-        }
+    }
+
+    /// All members have a key with an expiry, and the absent one makes it persist in time.
+    static void persistAtTheAbsentMember(Subject.Maker maker) {
+        var key = new Mortal(Mortal.Kind.KEY, 0);
+        var due = DriftingClock.BEGINNING.plusNanos((BEGIN + END) / 2 * 1_000);
+        var life = key.say(new Expiry.Operation.ExpireAt(due.toEpochMilli()));
+        var create = Change.all(List.of(key.add(Bytes.of("x")), life));
+        var persist = Change.all(List.of(key.say(new Expiry.Operation.Persist())));
+        run(
+                1,
+                maker,
+                (nodes, run, _) -> {
+                    run.agenda.in(BEGIN - SECOND, () -> ask(nodes, 0, create));
+                    run.agenda.in(BEGIN + SECOND / 10, () -> ask(nodes, 2, persist));
+                });
     }
 
     private static void write(Nodes nodes, Run run, int node, Bytes name) {
@@ -84,6 +110,10 @@ class MemberAwayTest {
                         List.of(
                                 new Change<>(new Key<>(SESSIONS, name, StringValue.TYPE), assign),
                                 new Change<>(new Key<>(SESSIONS, name, Expiry.TYPE), life)));
+        ask(nodes, node, intent);
+    }
+
+    private static void ask(Nodes nodes, int node, Intent intent) {
         nodes.stream()
                 .skip(node)
                 .findFirst()
@@ -109,10 +139,15 @@ class MemberAwayTest {
     void expiredSessionsDoNotPileUpWhileAMemberIsAway() {
         for (var seed = 1; seed <= 4; seed++) {
             var each = seed;
-            assertThatCode(() -> run(each, Subject::real))
+            assertThatCode(() -> run(each, Subject::real, MemberAwayTest::logIn))
                     .as("seed " + seed)
                     .doesNotThrowAnyException();
         }
+    }
+
+    @Test
+    void aKeyStaysThatTheAbsentMemberHasMadePersist() {
+        assertThatCode(() -> persistAtTheAbsentMember(Subject::real)).doesNotThrowAnyException();
     }
 
     /// The others do not hear who is silent, so they wait for the member.
@@ -128,7 +163,7 @@ class MemberAwayTest {
                                         .toList();
                             }
                         };
-        assertThatThrownBy(() -> run(1, broken))
+        assertThatThrownBy(() -> run(1, broken, MemberAwayTest::logIn))
                 .isInstanceOf(PromiseBroken.class)
                 .hasMessageContaining("sessions stay few");
     }
