@@ -344,14 +344,27 @@ final class ClientRequests {
         waitingForDelivered.remove(id).ifPresent(request -> late(request, context.delivered()));
     }
 
-    void tick() {
+    /// Ends the hold of the requests whose deadline has passed. After a freeze they are delayed but
+    /// not refused, and so keep their order.
+    private void endLateHolds() {
+        var now = context.time.now();
         while (!undecided.isEmpty()
-                && !undecided.element().deadline().isAfter(context.time.now())) {
-            if (context.lifecycle.serves() && !failover.isStarting()) {
-                run(undecided.remove()); // after a freeze, requests are delayed but not refused
-            } else {
-                context.reply(undecided.remove().id(), new Response.Loading(failover.progress()));
-            }
+                && context.lifecycle.serves()
+                && !failover.isStarting()
+                && !undecided.element().deadline().isAfter(now)) {
+            run(undecided.remove());
+        }
+        if (context.lifecycle.serves() && !failover.isStarting()) {
+            return;
+        }
+        var late = undecided.stream().filter(each -> !each.deadline().isAfter(now)).toList();
+        undecided.removeIf(each -> !each.deadline().isAfter(now));
+        late.forEach(each -> context.reply(each.id(), new Response.Loading(failover.progress())));
+    }
+
+    void tick() {
+        if (!undecided.isEmpty()) {
+            endLateHolds();
         }
         reportExpired();
         context.blockedUpdates.late(context.time.steady()).forEach(writer::timeOut);

@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.clock.VectorClock;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
@@ -44,6 +45,27 @@ class IdentityCheckTest {
     private void restartAndCheck() {
         a.restart();
         a.step(new Input.CheckIdentity(PATIENCE));
+    }
+
+    @Test
+    void aHeldWriteIsRefusedAtItsDeadlineBehindOneWithALaterDeadline() {
+        cluster.cutOff("a");
+        restartAndCheck();
+        assertThat(a.update(add("patient"))).isEqualTo(Cluster.NOT_YET);
+        a.step(
+                new Input.Update(
+                        new Cluster.Asked("hasty"),
+                        VectorClock.EMPTY,
+                        cluster.now.plusMillis(100),
+                        Change.all(List.of(add("hasty")))));
+
+        cluster.pass(200);
+
+        assertThat(a.answer("hasty"))
+                .isInstanceOf(Response.Loading.class)
+                .isNotEqualTo(Cluster.NOT_YET);
+        cluster.settle();
+        assertThat(a.view.read(SET).value()).containsExactly(Bytes.of("patient"));
     }
 
     @Test
