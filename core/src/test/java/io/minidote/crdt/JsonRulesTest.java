@@ -163,6 +163,20 @@ class JsonRulesTest {
                 .isEqualTo(result);
     }
 
+    /// The creation of the document may have been listed.
+    @Test
+    void aSkippedEditOfAMissingDocumentIsNoted() {
+        var sites = sites("1");
+        sites.a.run("increment [] 1");
+        var sent = sites.a.unsent.getFirst();
+        var notes = new ArrayList<String>();
+        var original = Originals.of(sent.stamp()::saw, sent.stamp().time(), notes::add);
+
+        assertThat(JsonDocument.TYPE.empty().again(sent.effect(), original))
+                .isInstanceOf(Prepared.Nothing.class);
+        assertThat(notes).singleElement().asString().endsWith("not repeated");
+    }
+
     @Test
     void aReissuedAssignmentReplacesAnOlderOne() {
         var sites = sites("{}");

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /// element has. So all elements have the order that they would have after a healed partition.
 final class Reissue {
 
-    private static final String GONE = "its place in the document was removed or replaced";
+    private static final String GONE =
+            "its place in the document was removed, replaced or not repeated";
 
     private final Original original;
     private final Seen seen;
@@ -47,7 +48,9 @@ final class Reissue {
         if (change instanceof JsonEffect.Assign(_, var value, var isWeak, var position)) {
             assign(new JsonEffect.Assign(path, value, isWeak, position), node);
         } else if (node == null) {
-            if (!path.isEmpty()) {
+            if (!path.isEmpty()
+                    || change instanceof JsonEffect.Edited
+                    || change instanceof JsonEffect.Insert) {
                 original.note(GONE);
             }
         } else {

@@ -4,9 +4,11 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.json.JsonEffect;
 import io.minidote.json.JsonValue;
 import io.minidote.sim.workload.Cart;
 import io.minidote.state.View;
@@ -18,12 +20,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Concurrent additions to a document all stay, once each, even if each replica has created the
 /// document itself.
 ///
 /// Looked at: the [Cart] and its receipts in every published view and in the end. An item is
-/// excused if a part of its request is listed instead of reissued.
+/// excused if a part of its request is listed instead of reissued. After such a listing the cart
+/// may be missing, so an item is also excused if its insertion is noted.
 final class NoItemIsLost extends Checker {
 
     /// The frames that each replica has issued.
@@ -43,14 +47,26 @@ final class NoItemIsLost extends Checker {
                     outcomes.forEach(outcome -> look(outcome.at(), outcome.view()));
             case Event.Persisted(var at, var frame) when frame.first().replica().equals(at) ->
                     issued.computeIfAbsent(at, _ -> new ArrayList<>()).add(frame);
-            case Event.PutAside(_, var of, var from, var to) ->
-                    issued.getOrDefault(of, List.of()).forEach(frame -> excuse(frame, from, to));
+            case Event.PutAside(_, var of, var from, var to) -> excuse(of, from, to, _ -> true);
+            case Event.Noted(Dot(var of, var counter)) when !excused.isEmpty() ->
+                    excuse(of, counter, counter, NoItemIsLost::inserts);
             default -> {}
         }
     }
 
+    private static boolean inserts(Object effect) {
+        return effect instanceof JsonEffect json
+                && json.changes().stream().anyMatch(JsonEffect.Insert.class::isInstance);
+    }
+
     /// Excuses the items of the requests that change the cart with a counter from `from` to `to`.
-    private void excuse(Frame frame, long from, long to) {
+    ///
+    /// @param counts the effects that count as such a change
+    private void excuse(ReplicaId of, long from, long to, Predicate<Object> counts) {
+        issued.getOrDefault(of, List.of()).forEach(frame -> excuse(frame, from, to, counts));
+    }
+
+    private void excuse(Frame frame, long from, long to, Predicate<Object> counts) {
         if (frame.first().counter() > to
                 || frame.last() < from
                 || !(FrameCodec.readAlone(frame)
@@ -62,7 +78,11 @@ final class NoItemIsLost extends Checker {
             var isListed = false;
             for (var effect : request.payload().effects()) {
                 var counter = request.first().counter() + effect.offset();
-                isListed |= effect.key().equals(Cart.KEY) && from <= counter && counter <= to;
+                isListed |=
+                        effect.key().equals(Cart.KEY)
+                                && from <= counter
+                                && counter <= to
+                                && counts.test(effect.effect());
                 if (effect.key().equals(Cart.RECEIPTS)
                         && effect.effect() instanceof AddWinsSet.Operation.Add(var added)) {
                     items.addAll(added);
