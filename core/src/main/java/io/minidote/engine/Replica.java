@@ -265,6 +265,11 @@ public final class Replica {
         return context.time.ofDay();
     }
 
+    /// How far [#timeOfDay] is ahead of the node's timer, which gives [Input.Tick#now].
+    public Duration dayAheadOfTimer() {
+        return Duration.between(context.time.now(), context.time.ofDay());
+    }
+
     /// How far the cluster's time is ahead of the machine's clock; negative if it is behind.
     public Duration correction() {
         return context.time.machines().correction();

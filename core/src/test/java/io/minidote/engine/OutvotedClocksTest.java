@@ -128,6 +128,25 @@ class OutvotedClocksTest {
         incrementAndHeal("c");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a b", "a b c"})
+    void ownTimestampsOfAWrongClockDoNotOutweighTheAgreedTime(String names) {
+        cluster = Cluster.running(names.split(" "));
+        setQuota();
+        var b = cluster.machine("b");
+        cluster.isolate("b");
+        b.ahead = DAY;
+        b.restart();
+        pass(1);
+        var other = new Location(QUOTA.bucket(), Bytes.of("other"));
+        b.update(new Change<>(other.string(), new StringValue.Operation.Increment(1)));
+        b.restart();
+        cluster.heal("b");
+        pass(1);
+        haveTheRightTime("b");
+        incrementAndHeal("b");
+    }
+
     @Test
     void clockThatWasBeforeTheDataStaysWrongWhenItPassesTheirTime() {
         cluster = Cluster.running("a", "b");

@@ -89,7 +89,7 @@ public final class Loop implements Runnable {
 
     /// The time of day, as the cluster has it.
     public Instant timeOfDay() {
-        return Instant.now().plus(turns.correction());
+        return turns.timeOfDay();
     }
 
     public Archive archive() {

@@ -25,6 +25,7 @@ import io.minidote.turn.TurnLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -62,6 +63,7 @@ final class Turns {
     private final Suspensions suspensions = new Suspensions(Suspensions::uptime);
     private final Lifecycle node;
     private final Pacing pacing;
+    private final ClusterClock clock;
 
     private final ArchivedWrites archived;
 
@@ -73,9 +75,6 @@ final class Turns {
     final MemoryReporter memory;
     private final LongTurns longTurns = new LongTurns(LOG::warn);
     private final PolicyWarning policyWarning = new PolicyWarning(LOG::warn);
-
-    /// How far the cluster's time is ahead of this machine's clock.
-    private volatile Duration correction = Duration.ZERO;
 
     /// The begin of the latest turn, by [System#nanoTime].
     private volatile long turnBegan = System.nanoTime();
@@ -110,6 +109,7 @@ final class Turns {
     Turns(Lifecycle node, Pacing pacing, ArchivedWrites.Reissuer reissuer) {
         this.node = node;
         this.pacing = pacing;
+        clock = new ClusterClock(node.clock::now, InstantSource.system());
         archived = new ArchivedWrites(node.storage, reissuer);
         statusReader = new StatusReader(node.clock, node.gateway, this::inspected);
         memory = new MemoryReporter(node);
@@ -118,8 +118,8 @@ final class Turns {
     }
 
     /// For any thread.
-    Duration correction() {
-        return correction;
+    Instant timeOfDay() {
+        return clock.now();
     }
 
     /// For any thread.
@@ -140,7 +140,7 @@ final class Turns {
 
         var inputs = new ArrayList<Input>();
         inputs.add(new Input.Room(node.incarnation().log().room()));
-        inputs.add(new Input.Tick(node.clock.now(), Instant.now()));
+        inputs.add(clock.tick());
         inputs.add(new Input.Notify(node.gateway.isNoticing()));
         inputs.add(new Input.StrongTimeout(node.options.strongTimeout()));
         inputs.add(new Input.WantRules(node.options.strongKeys()));
@@ -214,9 +214,9 @@ final class Turns {
 
     private void take(long room, List<Mail> mails) throws IOException {
         var began = System.nanoTime();
-        var now = node.clock.now();
+        var tick = clock.tick();
+        var now = tick.now();
         var inputs = new ArrayList<Input>(mails.size() + 4);
-        var tick = new Input.Tick(now, Instant.now());
         suspensions.before(tick).ifPresent(inputs::add);
         inputs.add(tick);
         inputs.add(node.writer.roomInput(room));
@@ -344,7 +344,7 @@ final class Turns {
         ProcessMemory.WRITER.set(replica.isReadable() ? replica.shortage() : null);
         try {
             var actions = replica.step(inputs, limit);
-            correction = replica.correction();
+            clock.follow(replica.dayAheadOfTimer());
             node.archive.noteTime(replica.timeOfDay());
             return actions;
         } finally {

@@ -157,19 +157,19 @@ public final class MachineClocks {
     /// the earliest clock, by which no key expires early. The own clock counts with and without its
     /// stored correction.
     ///
-    /// Another time before the latest one in the data is wrong, and does not count. So a peer that
-    /// boots with an old date brings no expired keys back.
+    /// Another clock before the latest time in the data does not count. So a peer that boots with
+    /// an old date brings no expired keys back. A majority outweighs the data, which a wrong clock
+    /// of this node may have stamped.
     private Duration firstTime() {
         var agreed = peers.values().stream().flatMap(peer -> peer.agreed().stream());
         var clocks =
                 Stream.concat(
                         Stream.of(own().plus(storedCorrection)),
                         peers.values().stream().map(PeerClock::ahead));
-        return earliest(agreed).orElseGet(() -> min(own(), earliest(clocks).orElse(own())));
-    }
-
-    private Optional<Duration> earliest(Stream<Duration> times) {
-        return times.filter(time -> time.compareTo(plausible) >= 0).min(Comparator.naturalOrder());
+        var earliest =
+                clocks.filter(time -> time.compareTo(plausible) >= 0)
+                        .reduce(own(), MachineClocks::min);
+        return agreed.min(Comparator.naturalOrder()).orElse(earliest);
     }
 
     private static Duration min(Duration one, Duration other) {
