@@ -66,6 +66,8 @@ import java.util.stream.Stream;
 /// the key. Later events of the group reach it only when its time has passed the expiry, too. If it
 /// has written to the same key itself, the removal has not seen that, and the value stays.
 ///
+/// A replica whose time is [in doubt][MachineClocks#isInDoubt] removes nothing in this way.
+///
 /// The life that a deletion has left is kept until its end, too. A returning member receives the
 /// key before the deletion, and its write in between needs that life.
 ///
@@ -254,7 +256,7 @@ final class ExpiryCollector implements ExpiredKeys {
                                         reached.time().millis(),
                                         context.stability.time().millis())),
                         most);
-        if (expired.isEmpty() && more) {
+        if (expired.isEmpty() && more && !context.time.machines().isInDoubt()) {
             more = false;
             var then = reached.island();
             var latest = island().map(this::withStrongGroup);

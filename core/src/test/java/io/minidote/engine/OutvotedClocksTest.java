@@ -171,6 +171,20 @@ class OutvotedClocksTest {
     }
 
     @Test
+    void nodeThatHasNotComparedRemovesNoKeyAfterAJumpOfItsClock() {
+        var a = cluster.machine("a");
+        cluster.isolate("a");
+        a.restart();
+        pass(8);
+        setQuota();
+        a.ahead = DAY;
+        pass(20);
+        a.ahead = Duration.ZERO;
+        pass(1);
+        incrementAndHeal("a");
+    }
+
+    @Test
     void correctionEndsWithTheErrorOfTheClock() {
         var c = cluster.machine("c");
         c.ahead = Duration.ofSeconds(90);

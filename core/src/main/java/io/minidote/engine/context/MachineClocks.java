@@ -61,6 +61,10 @@ public final class MachineClocks {
     private Duration voted;
 
     private boolean isVoteDue = true;
+    private boolean hasVoted;
+
+    /// Whether this machine's clock has been set ahead by more than `clock.max-drift`.
+    private boolean hasJumped;
 
     /// Whether the clocks of most members have agreed since this replica started.
     private boolean hasAgreed;
@@ -135,6 +139,8 @@ public final class MachineClocks {
     /// which has no delay.
     private void vote() {
         isVoteDue = false;
+        hasJumped |= hasVoted && own().minus(voted).compareTo(maxDrift) > 0;
+        hasVoted = true;
         voted = own();
         var time = hasAgreed ? ahead : firstTime();
         var clocks = new ArrayList<Duration>();
@@ -211,6 +217,11 @@ public final class MachineClocks {
     /// Whether the time comes from a majority, directly or through a peer.
     public boolean isAgreed() {
         return hasAgreed || peers.values().stream().anyMatch(peer -> peer.agreed().isPresent());
+    }
+
+    /// Whether the time has followed a jump ahead that no majority has confirmed.
+    public boolean isInDoubt() {
+        return hasJumped && !isAgreed();
     }
 
     /// The report of this machine's clock to peers. A time from another peer is not passed on, or

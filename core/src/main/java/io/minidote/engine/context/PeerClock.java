@@ -41,7 +41,7 @@ final class PeerClock {
     private Instant heardAt = Instant.MIN;
     private boolean isSilent;
 
-    /// The time that the peer had from a majority in the report that gave [#ahead].
+    /// The time that the peer had from a majority at its latest report.
     private Optional<Duration> agreed = Optional.empty();
 
     /// The clock of this machine when the peer's clock last agreed with it.
@@ -66,13 +66,13 @@ final class PeerClock {
             ahead = reported;
             bestAt = now;
             isConfirmed = confirms;
-            this.agreed = agreed;
         } else {
             isConfirmed |= confirms;
         }
         if (ahead.minus(own).abs().compareTo(maxDrift) <= 0) {
             sharedAt = own;
         }
+        this.agreed = agreed;
         heardAt = now;
         isSilent = false;
     }

@@ -329,7 +329,7 @@ public final class ReplicaContext {
     // --- time
 
     public void pass(Input.Tick tick) {
-        time.pass(tick, state);
+        time.pass(tick, state, broadcast);
         transit.tick(time.steady());
         stability.ignoreTimesAfter(time.hybrid().horizon());
         outbox.timeMarker.tick(time.ofDay(), time.steady());

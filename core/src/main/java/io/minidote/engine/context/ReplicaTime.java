@@ -1,6 +1,7 @@
 package io.minidote.engine.context;
 
 import io.minidote.base.Durations;
+import io.minidote.broadcast.CausalBroadcast;
 import io.minidote.clock.HybridClock;
 import io.minidote.clock.HybridTime;
 import io.minidote.execution.WorkingState;
@@ -72,7 +73,7 @@ public final class ReplicaTime {
         slept = slept.plus(time);
     }
 
-    void pass(Input.Tick tick, WorkingState state) {
+    void pass(Input.Tick tick, WorkingState state, CausalBroadcast<?> broadcast) {
         if (tick.now().isAfter(now)) {
             steady = steady.plus(Duration.between(now, tick.now()));
         }
@@ -81,7 +82,7 @@ public final class ReplicaTime {
         if (!state.membership().equals(compared)) {
             if (compared.members().isEmpty()) {
                 machines.recovered(
-                        Duration.between(withSleep, latestInData(tick.clock())),
+                        Duration.between(withSleep, latestInData(tick.clock(), broadcast)),
                         StoredCorrection.read(state, node));
             }
             compare(state.membership());
@@ -94,9 +95,12 @@ public final class ReplicaTime {
 
     /// A time that has passed, by the recovered data or by the first data of a new replica. A
     /// remote time counts only up to the own clock, because either clock may be wrong.
-    private Instant latestInData(Instant clock) {
-        var own = lastOwn.equals(HybridTime.ZERO) ? hybrid.last() : lastOwn;
-        return own.max(replayed.instant().isAfter(clock) ? HybridTime.at(clock) : replayed)
+    private Instant latestInData(Instant clock, CausalBroadcast<?> broadcast) {
+        var latest = replayed;
+        for (var head : broadcast.heads().values()) {
+            latest = latest.max(head.time());
+        }
+        return lastOwn.max(latest.instant().isAfter(clock) ? HybridTime.at(clock) : latest)
                 .instant();
     }
 

@@ -5,6 +5,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.state.StrongFact;
 import io.minidote.state.View;
+import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// One wrong clock gives no other replica a wrong time. It gives none to its own replica either,
 /// once that has the time of a majority, however long the others are silent.
@@ -32,8 +34,8 @@ final class RightTime extends Checker {
     /// The replicas that have told a peer the right time as agreed, since their latest start.
     private final Set<ReplicaId> agreed = new TreeSet<>();
 
-    /// The nodes whose latest view has no other member.
-    private final Set<String> alone = new TreeSet<>();
+    /// The other members of each node: those of its latest view that it has not forgotten since.
+    private final Map<String, Set<ReplicaId>> others = new TreeMap<>();
 
     private Optional<String> wrong = Optional.empty();
     private Instant now = Instant.EPOCH;
@@ -48,7 +50,7 @@ final class RightTime extends Checker {
             case Event.Stepped stepped -> now = stepped.clock();
             case Event.Started start -> agreed.remove(start.at());
             case Event.OnlyWrongClock(var node) ->
-                    wrong = Optional.of(node).filter(it -> !alone.contains(it));
+                    wrong = Optional.of(node).filter(it -> !isAlone(it));
             case Event.ClockHoursWrong _ -> wrong = Optional.empty();
             case Event.Sent(var at, var envelope) ->
                     WrongClocksLeaveNoTrace.timeIn(envelope.message())
@@ -56,6 +58,9 @@ final class RightTime extends Checker {
                             .filter(this::isRight)
                             .ifPresent(_ -> agreed.add(at));
             case Event.Published(var at, var view) -> published(at, view);
+            case Event.Appended(var at, var tagged)
+                    when tagged.payload() instanceof Transaction.Forgotten(var member) ->
+                    forget(at, member::equals);
             case Event.Appended(var at, var tagged)
                     when tagged.first().replica().equals(at) && isBound(at) ->
                     check(
@@ -79,11 +84,11 @@ final class RightTime extends Checker {
     private void published(ReplicaId at, View view) {
         views.put(at, view.time());
         var members = view.membership().remaining();
-        if (!members.isEmpty() && members.stream().allMatch(it -> it.name().equals(at.name()))) {
-            alone.add(at.name());
-            wrong = wrong.filter(node -> !node.equals(at.name()));
+        if (members.isEmpty()) {
+            others.remove(at.name());
         } else {
-            alone.remove(at.name());
+            others.put(at.name(), new TreeSet<>(members));
+            forget(at, member -> member.name().equals(at.name()));
         }
         if (isBound(at)) {
             check(
@@ -94,6 +99,15 @@ final class RightTime extends Checker {
                     now,
                     wrong.orElseThrow());
         }
+    }
+
+    private void forget(ReplicaId at, Predicate<ReplicaId> members) {
+        others.getOrDefault(at.name(), new TreeSet<>()).removeIf(members);
+        wrong = wrong.filter(node -> !isAlone(node));
+    }
+
+    private boolean isAlone(String node) {
+        return Optional.ofNullable(others.get(node)).filter(Set::isEmpty).isPresent();
     }
 
     /// The group of strong keys has the time of its leader, which may be the wrong node.
