@@ -5,9 +5,8 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.replica.ClockComparison;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -143,20 +142,30 @@ public final class MachineClocks {
         hasVoted = true;
         voted = own();
         var time = hasAgreed ? ahead : firstTime();
-        var clocks = new ArrayList<Duration>();
-        clocks.add(voted);
-        peers.values().stream()
-                .filter(PeerClock::isConfirmed)
-                .forEach(it -> clocks.add(it.ahead()));
         var majority = members / 2 + 1;
-        if (members > 0 && clocks.size() >= majority) {
-            Collections.sort(clocks);
-            var atLeast = clocks.get(clocks.size() - majority);
-            var atMost = clocks.get(majority - 1);
-            time = min(max(time, atLeast), atMost);
-            hasAgreed |= atMost.minus(atLeast).compareTo(maxDrift) <= 0;
+        // A delay makes a clock look earlier, so an unconfirmed one still shows that a time has
+        // come.
+        var all = sortedClocks(_ -> true);
+        if (members > 0 && all.size() >= majority) {
+            var atLeast = all.get(all.size() - majority);
+            time = max(time, atLeast);
+            var confirmed = sortedClocks(PeerClock::isConfirmed);
+            if (confirmed.size() >= majority) {
+                var atMost = confirmed.get(majority - 1);
+                time = min(time, atMost);
+                hasAgreed |= atMost.minus(atLeast).compareTo(maxDrift) <= 0;
+            }
         }
         ahead = isFar(time.minus(voted)) ? time : voted;
+    }
+
+    /// This machine's clock and those of some peers, the earliest first.
+    private List<Duration> sortedClocks(Predicate<PeerClock> counts) {
+        return Stream.concat(
+                        Stream.of(own()),
+                        peers.values().stream().filter(counts).map(PeerClock::ahead))
+                .sorted()
+                .toList();
     }
 
     /// The time of a replica that has seen no majority: the time that a peer has from one, or else
