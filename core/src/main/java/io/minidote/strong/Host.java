@@ -213,12 +213,21 @@ public final class Host {
     }
 
     void send(ReplicaId to, PeerMessage message) {
-        context.send(to.name(), message);
+        if (isPeer(to)) {
+            context.send(to.name(), message);
+        }
     }
 
     /// Sends a message once everything delivered so far is on disk.
     void sendPersisted(ReplicaId to, PeerMessage message) {
-        context.holdSend(to.name(), message);
+        if (isPeer(to)) {
+            context.holdSend(to.name(), message);
+        }
+    }
+
+    /// An earlier replica of this node may still be a voter or the leader, but has no link.
+    private boolean isPeer(ReplicaId replica) {
+        return !replica.name().equals(context.self.name());
     }
 
     /// Sends delivered transactions of the group once they are on disk. A member with routes

@@ -37,6 +37,10 @@ final class RightTime extends Checker {
     /// The other members of each node: those of its latest view that it has not forgotten since.
     private final Map<String, Set<ReplicaId>> others = new TreeMap<>();
 
+    /// The replicas that have stored an own timestamp while all clocks were right. The data of
+    /// another replica may have only times of the wrong clock, which then looks right.
+    private final Set<ReplicaId> dated = new TreeSet<>();
+
     private Optional<String> wrong = Optional.empty();
     private Instant now = Instant.EPOCH;
 
@@ -83,6 +87,9 @@ final class RightTime extends Checker {
     /// ahead.
     private void published(ReplicaId at, View view) {
         views.put(at, view.time());
+        if (wrong.isEmpty() && view.clock().get(at) > 0) {
+            dated.add(at);
+        }
         var members = view.membership().remaining();
         if (members.isEmpty()) {
             others.remove(at.name());
@@ -114,7 +121,7 @@ final class RightTime extends Checker {
     private boolean isBound(ReplicaId at) {
         return wrong.isPresent()
                 && !at.name().equals(StrongFact.GROUP_NAME)
-                && (!wrong.get().equals(at.name()) || agreed.contains(at));
+                && (!wrong.get().equals(at.name()) && dated.contains(at) || agreed.contains(at));
     }
 
     private boolean isRight(Instant time) {

@@ -70,8 +70,7 @@ public final class WrongClocksLeaveNoTrace extends Checker {
                 }
             }
             case Event.Received(var at, var envelope, _) ->
-                    timeIn(envelope.message())
-                            .ifPresent(time -> heard(at, envelope.from(), time.clock()));
+                    timeIn(envelope.message()).ifPresent(time -> heard(at, envelope.from(), time));
             case Event.WrongClocksStopped() -> areStopped = true;
             case Event.ClockHoursWrong(var wrong) -> {
                 isWrong = wrong;
@@ -118,7 +117,12 @@ public final class WrongClocksLeaveNoTrace extends Checker {
         };
     }
 
-    private void heard(ReplicaId at, ReplicaId from, Instant clock) {
+    private void heard(ReplicaId at, ReplicaId from, PeerMessage.TimeOfDay time) {
+        var clock = time.clock();
+        if (outvoted.contains(from)
+                && time.agreed().filter(it -> isHoursApart(it, now)).isPresent()) {
+            outvoted.add(at); // a replica that has just started takes the time of that peer
+        }
         var right = heardRight.computeIfAbsent(at, _ -> new TreeSet<>());
         if (!isHoursApart(clock, now)) {
             if (Duration.between(clock, now).abs().compareTo(SURELY_RIGHT) < 0) {
