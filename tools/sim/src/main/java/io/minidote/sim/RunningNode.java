@@ -688,7 +688,8 @@ final class RunningNode {
         if (response instanceof Response.Updated
                 || response instanceof Response.Covered
                 || response instanceof Response.Opened) {
-            serves = true;
+            // A door stays shut while archived updates are reissued.
+            serves |= answered.request().kind() != Event.Kind.AGAIN;
             node.served();
         }
         if (writer.filter(busy -> busy.endsWithRefusedPart(whole)).isPresent()) {
