@@ -144,6 +144,7 @@ class BrokenClocksTest {
     @Test
     void keysStayCountedAtTheWrongTime() {
         checker("counts match keys")
+                .from(1)
                 .in(with(Feature.WRONG_CLOCKS, Feature.EXPIRY))
                 .notices(
                         breaking(real ->

@@ -194,7 +194,7 @@ class BrokenReplicationTest {
     @Test
     void nothingIsEverSentTwice() {
         checker("P5 deliver")
-                .from(39)
+                .from(40)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -226,7 +226,7 @@ class BrokenReplicationTest {
     void whatWasLeftOutOfAClockIsNotPutBackIn() {
         checker("P4 converge")
                 .in(seed -> new SimulationOptions(seed, 5, 5_000))
-                .from(97)
+                .from(98)
                 .notices(breaking(TakesBriefsLiterally::new));
     }
 

@@ -37,7 +37,7 @@ class BrokenStorageTest {
 
     @Test
     void aDotThatWasSentIsLostAndGivenOutAgain() {
-        checker("one dot, one payload").from(57).notices(hasty());
+        checker("one dot, one payload").from(66).notices(hasty());
     }
 
     /// Takes everything for persisted once it is appended.
@@ -196,7 +196,7 @@ class BrokenStorageTest {
     @Test
     void aDiskThatIsLostOrPutBackGivesOutItsDotsAgain() {
         checker("one dot, one payload")
-                .from(80)
+                .from(85)
                 .notices(
                         new Subject.Maker() {
                             @Override

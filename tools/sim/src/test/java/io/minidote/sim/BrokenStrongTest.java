@@ -33,7 +33,7 @@ class BrokenStrongTest {
     @Test
     void anAdditionRemovesTheContentThatHasExpiredAtItsReplica() {
         BrokenReplicas.checker("only the group ends lives")
-                .from(11)
+                .from(14)
                 .within(SEARCH.seeds())
                 .in(SEARCH.options())
                 .notices(
@@ -67,7 +67,7 @@ class BrokenStrongTest {
 
     @Test
     void everyCommittedEntryCounts() {
-        SEARCH.from(17)
+        SEARCH.from(23)
                 .notices(
                         new Subject.Maker() {
                             @Override
