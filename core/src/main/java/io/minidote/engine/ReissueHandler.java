@@ -125,6 +125,11 @@ final class ReissueHandler {
                         : writer.issue(reissued, update.dots()).orElse(null);
         if (refusal instanceof Response.Refused && !inParts && writer.parts.arePossible()) {
             reissue(request, true, false); // it is too long for a frame
+        } else if (refusal instanceof Response.Refused(var tooLong)) {
+            // Each further attempt would fail too, and hold up all later updates.
+            var why = new TreeMap<Integer, String>();
+            why.put(0, tooLong);
+            context.reply(request.id(), new Response.NotReissued(why, true));
         } else if (refusal != null) {
             context.reply(request.id(), refusal);
         } else {

@@ -53,8 +53,8 @@ public final class P8Available extends Checker {
     /// Since when each that has served has done so.
     private final Map<ReplicaId, Long> complete = new HashMap<>();
 
-    /// The replicas that have served a client's update since their latest start. The others may
-    /// first repeat archived writes.
+    /// The replicas that have served since their latest start. The others may first repeat archived
+    /// writes.
     private final Set<ReplicaId> serving = new HashSet<>();
 
     /// Those that the cluster goes on without.
@@ -132,7 +132,7 @@ public final class P8Available extends Checker {
                         check(true, "%s answered", at);
                     }
                 }
-                if (response instanceof Response.Updated && request.kind() != Event.Kind.AGAIN) {
+                if (serves(response) && request.kind() != Event.Kind.AGAIN) {
                     serving.add(at);
                 }
                 if (serves(response) && !forgotten.contains(at)) {
