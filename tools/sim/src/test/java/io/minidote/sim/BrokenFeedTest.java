@@ -19,6 +19,7 @@ class BrokenFeedTest {
     @Test
     void theReturnOfKeysIsNotReported() {
         checker(CopyEndsEqual.PROMISE)
+                .from(5)
                 .in(with(Feature.CHANGE_FEED, Feature.WRONG_CLOCKS))
                 .notices(breaking(real -> new Silent(real, KeyChange.Returned.class)));
     }

@@ -148,6 +148,7 @@ class BrokenReadsTest {
     void aReplicaPausesForAMergeThatNeverBegins() {
         var refusal = new Response.Loading("merging the state of b in place");
         checker("P8 available")
+                .from(4)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -169,7 +170,7 @@ class BrokenReadsTest {
     @Test
     void aReplicaThatIsCutOffDoesNotAnswer() {
         checker("P8 available")
-                .from(5)
+                .from(6)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
@@ -192,6 +193,7 @@ class BrokenReadsTest {
     @Test
     void aTransactionOfManyObjectsIsNotTold() {
         checker("nothing untold")
+                .from(16)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
