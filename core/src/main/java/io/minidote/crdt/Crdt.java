@@ -81,6 +81,12 @@ public interface Crdt<S extends Crdt<S, O, E>, O, E> extends Weighed {
         return Prepared.as(effect);
     }
 
+    /// The same, for a type that needs `seen`, the state on which the effect was prepared. Maps do
+    /// not pass it to their fields.
+    default Prepared<E> confirm(E effect, S seen, ReplicaId self) {
+        return confirm(effect, self);
+    }
+
     /// Selects the effects of the same transaction on this object that `operation` undoes. They are
     /// left out of the transaction. Empty if there are none.
     default Optional<Predicate<E>> undoes(O operation) {

@@ -312,9 +312,25 @@ public record EntryStream(List<StreamLane> lanes, PersistentMap<Bytes, GroupCrea
     public Prepared<StreamEffect> confirm(StreamEffect effect, ReplicaId self) {
         return effect instanceof StreamEffect.Add(var id, var number, _, _)
                         && (number != lane(self).added() + 1 || id.compareTo(lane(self).top()) <= 0)
-                ? Prepared.refused(
-                        "the stream has new entries since the transaction began: begin it again")
+                ? outdated()
                 : Prepared.as(effect);
+    }
+
+    /// An entry or a last id moves the end of this replica's lane. Groups and readers take all
+    /// earlier entries of the lane for seen, so the transaction must have seen them.
+    @Override
+    public Prepared<StreamEffect> confirm(StreamEffect effect, EntryStream seen, ReplicaId self) {
+        return seen != this
+                        && (effect instanceof StreamEffect.Add
+                                || effect instanceof StreamEffect.SetLast)
+                        && lane(self).last() > seen.lane(self).last()
+                ? outdated()
+                : confirm(effect, self);
+    }
+
+    private static Prepared<StreamEffect> outdated() {
+        return Prepared.refused(
+                "the stream has new entries since the transaction began: begin it again");
     }
 
     StreamLane lane(ReplicaId replica) {

@@ -129,7 +129,7 @@ public final class Draft<S extends Crdt<S, O, E>, O, E> {
         if (!(first instanceof Prepared.Effect<E>(var asSeen))) {
             return first;
         }
-        var second = state.confirm(asSeen, self);
+        var second = state.confirm(asSeen, view, self);
         if (second instanceof Prepared.Effect<E>(var asNow)) {
             var placed = new Placed<>(offset, asNow, asSeen);
             append(placed);

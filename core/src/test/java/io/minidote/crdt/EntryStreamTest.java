@@ -11,6 +11,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.History.Event;
 import io.minidote.crdt.StreamOperation.Claimed;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.execution.Draft;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -575,6 +576,39 @@ class EntryStreamTest extends CrdtContract<EntryStream, StreamOperation, StreamE
                                 HybridTime.ZERO));
         assertThat(before.size()).isEqualTo(2);
         assertThat(after.group(name).orElseThrow().pending()).isSameAs(before);
+    }
+
+    /// A transaction of a on `seen`, whose first event has the counter 4.
+    private static Draft<EntryStream, StreamOperation, StreamEffect> draft(
+            EntryStream seen, EntryStream newest) {
+        var first = new Dot(A, 4);
+        return new Draft<>(
+                seen,
+                newest,
+                A,
+                offset -> new Stamp(first.plus(offset), first, seen.everything(), HybridTime.ZERO));
+    }
+
+    /// A group that the transaction then creates or moves would skip the entry.
+    @Test
+    void aTransactionSetsNoLastIdBehindAnOwnEntryThatItHasNotSeen() {
+        var seen = add(EntryStream.EMPTY, A, 1, 1);
+        for (var added : List.of(OptionalLong.empty(), OptionalLong.of(2))) {
+            var setLast = new StreamOperation.SetLast(new StreamId(9, 0), added);
+            assertThat(draft(seen, add(seen, A, 2, 2)).update(setLast, 0))
+                    .isInstanceOf(Prepared.Refused.class);
+            assertThat(draft(seen, add(seen, B, 1, 2)).update(setLast, 0))
+                    .isInstanceOf(Prepared.Effect.class);
+        }
+    }
+
+    /// After the removal, the replica's number of entries is again that of the view.
+    @Test
+    void aTransactionAddsNoEntryBehindAnUnseenOneOfARecreatedStream() {
+        var seen = add(EntryStream.EMPTY, A, 1, 1);
+        var newest = add(apply(seen, new StreamEffect.Reset(), A, 2), A, 3, 2);
+        var add = new StreamOperation.Add(new StreamId(9, 0), List.of());
+        assertThat(draft(seen, newest).update(add, 0)).isInstanceOf(Prepared.Refused.class);
     }
 
     @Test
