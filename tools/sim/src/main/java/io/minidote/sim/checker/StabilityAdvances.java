@@ -2,7 +2,9 @@ package io.minidote.sim.checker;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.replica.Status;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /// Updates become stable although the members only visit a hub in turns, and although nodes
@@ -10,6 +12,10 @@ import java.util.Map;
 ///
 /// At the end of a visit, each present node must take for stable what every member had at its
 /// latest visit. That includes the leaving members.
+///
+/// A replica is excused at its first visit if it lacks an update that another present node has. A
+/// report counts only after the updates in its clock. A new replica asks seldom for relayed reports
+/// until it has listened for its peers, so all recent ones may name the missing update.
 final class StabilityAdvances extends Checker {
 
     /// The events that each replica had at its latest visit.
@@ -22,8 +28,9 @@ final class StabilityAdvances extends Checker {
     @Override
     public void on(Event event) {
         if (event instanceof Event.Visited(_, var present, var shared)) {
+            var judged = present.stream().filter(it -> !isNewAndBehind(it, present)).toList();
             present.forEach(status -> had.put(status.self(), shared));
-            for (var status : present) {
+            for (var status : judged) {
                 var members = status.membership().members();
                 if (had.keySet().containsAll(members)) {
                     var common = VectorClock.meet(members.stream().map(had::get).toList());
@@ -37,5 +44,11 @@ final class StabilityAdvances extends Checker {
                 }
             }
         }
+    }
+
+    private boolean isNewAndBehind(Status status, List<Status> present) {
+        return !had.containsKey(status.self())
+                && present.stream()
+                        .anyMatch(other -> !status.delivered().covers(other.delivered()));
     }
 }
