@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.FewElements;
 import io.minidote.base.Weighed;
 import io.minidote.clock.Dot;
@@ -9,6 +8,7 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import java.util.ArrayList;
 import java.util.List;

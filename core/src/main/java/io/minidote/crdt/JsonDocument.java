@@ -1,7 +1,6 @@
 package io.minidote.crdt;
 
 import io.minidote.base.ByteWriter;
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.base.Iterators;
@@ -15,6 +14,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Pieces.Verb;
 import io.minidote.crdt.dots.Beaten;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.json.Content;
 import io.minidote.crdt.json.JsonEffect;

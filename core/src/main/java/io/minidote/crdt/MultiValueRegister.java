@@ -1,7 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.dots.Rivals;
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -9,6 +7,8 @@ import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotFun;
+import io.minidote.crdt.dots.Original;
+import io.minidote.crdt.dots.Rivals;
 import io.minidote.crdt.dots.Stamp;
 import java.util.List;
 

@@ -1,7 +1,5 @@
 package io.minidote.crdt;
 
-import java.util.ArrayList;
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.Iterators;
 import io.minidote.base.NullCheck;
@@ -14,11 +12,13 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotMap;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.RemoveWinsDots;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Waits;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.NullCheck;
 import io.minidote.base.PersistentMap;
@@ -12,6 +11,7 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotMap;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;

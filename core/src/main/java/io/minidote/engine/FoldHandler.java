@@ -6,7 +6,6 @@ import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.FoldPass;
-import io.minidote.membership.Folds;
 import io.minidote.membership.Member;
 import java.time.Duration;
 import java.time.Instant;

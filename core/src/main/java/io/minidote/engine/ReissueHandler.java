@@ -1,12 +1,5 @@
 package io.minidote.engine;
 
-import org.jspecify.annotations.Nullable;
-import java.util.TreeMap;
-import java.util.List;
-import io.minidote.transaction.Effect;
-import io.minidote.execution.ReissueDraft;
-import io.minidote.execution.Parts;
-import io.minidote.transaction.ReissuedDots;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -16,13 +9,20 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Evictor;
 import io.minidote.engine.write.Writer;
+import io.minidote.execution.Parts;
+import io.minidote.execution.ReissueDraft;
 import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.state.SealedAnswer;
+import io.minidote.transaction.Effect;
+import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// Reissues updates of earlier replicas of this node, unless the cluster has them: from the earlier
 /// replica itself, or because they have been reissued before.

@@ -1,16 +1,16 @@
 package io.minidote.engine;
 
-import java.util.SortedSet;
-import java.util.Map;
-import java.time.Instant;
 import io.minidote.base.Capability;
 import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Stability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 

@@ -1,7 +1,5 @@
 package io.minidote.engine;
 
-import java.util.TreeMap;
-import java.util.Map;
 import io.minidote.base.Capability;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
@@ -18,9 +16,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
+import java.util.TreeMap;
 
 /// Carries out what [RemovalDecision] decides: removes members, or starts over.
 ///

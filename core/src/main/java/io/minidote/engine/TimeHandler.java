@@ -14,8 +14,8 @@ import java.util.Optional;
 /// Passes the clocks of members to the [MachineClocks], and updates the [StoredCorrection].
 final class TimeHandler {
 
-    /// A correction is stored when this number of looks in a row has found it. If all clocks are set
-    /// together, each is outvoted until the next reports.
+    /// A correction is stored when this number of looks in a row has found it. If all clocks are
+    /// set together, each is outvoted until the next reports.
     private static final int LOOKS = 3;
 
     private final ReplicaContext context;

@@ -1,11 +1,11 @@
 package io.minidote.execution;
 
-import io.minidote.replica.ReadMark;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.Membership;
+import io.minidote.replica.ReadMark;
 import io.minidote.state.Bucket;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;

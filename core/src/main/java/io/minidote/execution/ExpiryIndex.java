@@ -1,12 +1,12 @@
 package io.minidote.execution;
 
-import io.minidote.replica.ExpirySettings;
 import static io.minidote.execution.KeyExpiryIndex.LEFT_OVER;
 import static io.minidote.execution.KeyExpiryIndex.NONE;
 
 import io.minidote.base.PersistentMap;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.replica.ExpirySettings;
 import io.minidote.state.ExpiryFront;
 import io.minidote.state.Location;
 import io.minidote.state.ObjectsBuilder;

@@ -1,7 +1,5 @@
 package io.minidote.execution;
 
-import io.minidote.state.ArchivedKeys;
-import io.minidote.membership.Upgrade;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -15,6 +13,8 @@ import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StringValue;
 import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.membership.Upgrade;
+import io.minidote.state.ArchivedKeys;
 import io.minidote.state.Location;
 import io.minidote.state.Slot;
 import io.minidote.transaction.Effect;

@@ -1,11 +1,10 @@
 package io.minidote.replica;
 
-import io.minidote.broadcast.Stability;
-import java.util.NavigableMap;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -19,6 +18,7 @@ import io.minidote.store.Layout;
 import io.minidote.transaction.Announcement;
 import java.time.Duration;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 

@@ -1,15 +1,10 @@
 package io.minidote.replica;
 
-import io.minidote.state.ArchivedKeys;
-import io.minidote.broadcast.Stability;
-import java.util.NavigableMap;
-import java.util.TreeSet;
-import java.util.SortedSet;
-import io.minidote.transaction.ReissuedDots;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.AntiEntropy;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
+import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
@@ -18,15 +13,20 @@ import io.minidote.comparison.ComparisonSettings;
 import io.minidote.comparison.HashJob;
 import io.minidote.crdt.Key;
 import io.minidote.membership.Bans;
+import io.minidote.state.ArchivedKeys;
 import io.minidote.state.Location;
 import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import io.minidote.state.StrongRule;
+import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /// An event that a replica has to handle: a request, a message, a result of an [Action], the time.

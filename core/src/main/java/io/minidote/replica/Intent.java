@@ -1,15 +1,15 @@
 package io.minidote.replica;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.BooleanSupplier;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.Key;
 import io.minidote.state.Location;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /// A client's request as a function, run by the one writer on the newest state: it reads, changes,
 /// and returns the answer. The same state gives the same changes, always.

@@ -1,10 +1,10 @@
 package io.minidote.transaction;
 
-import io.minidote.crdt.RecursiveResetMap;
-import io.minidote.crdt.Expiry;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.Expiry;
+import io.minidote.crdt.RecursiveResetMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.minidote.watch;
 
-import java.util.function.BooleanSupplier;
 import io.minidote.crdt.EntryStream;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StreamEffect;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /// Updates that wait until an object exists, such as `BLPOP`, indexed by their objects.

@@ -1,12 +1,12 @@
 package io.minidote.watch;
 
-import io.minidote.execution.ReturnedKeys;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.execution.ReturnedKeys;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
 import io.minidote.membership.Upgrade;

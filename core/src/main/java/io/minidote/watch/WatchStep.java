@@ -1,8 +1,8 @@
 package io.minidote.watch;
 
-import io.minidote.execution.ReturnedKeys;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
+import io.minidote.execution.ReturnedKeys;
 import io.minidote.transaction.Announcement;
 import java.util.List;
 

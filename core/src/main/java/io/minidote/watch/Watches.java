@@ -1,10 +1,10 @@
 package io.minidote.watch;
 
-import io.minidote.execution.ReturnedKeys;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
+import io.minidote.execution.ReturnedKeys;
 import io.minidote.membership.Membership;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;

@@ -1,11 +1,11 @@
 package io.minidote.crdt;
 
-import io.minidote.crdt.json.JsonEffect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.clock.HybridTime;
+import io.minidote.crdt.json.JsonEffect;
 import io.minidote.crdt.json.JsonOperation;
 import io.minidote.json.JsonPlace;
 import io.minidote.json.JsonText;

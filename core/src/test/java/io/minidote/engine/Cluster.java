@@ -1,13 +1,12 @@
 package io.minidote.engine;
 
-import io.minidote.broadcast.Stability;
-import java.util.NavigableMap;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -48,6 +47,7 @@ import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;

@@ -2,10 +2,10 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.clock.VectorClock;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Key;
 import io.minidote.engine.context.IdentityCheck;

@@ -15,12 +15,12 @@ import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.PeerEvictions;
 import io.minidote.replica.Response;
-import java.util.TreeMap;
 import io.minidote.replica.Status;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.Objects;
 import io.minidote.state.ObjectsBuilder;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 

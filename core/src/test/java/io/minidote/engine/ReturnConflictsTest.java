@@ -2,7 +2,6 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.crdt.Sequence;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.VectorClock;
@@ -10,6 +9,7 @@ import io.minidote.crdt.Deletions;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;

@@ -2,11 +2,11 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.PeerCodec;
-import io.minidote.broadcast.Envelope;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;

@@ -1,7 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.state.ArchivedKeys;
-import io.minidote.transaction.ReissuedDots;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -24,10 +22,12 @@ import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
 import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
+import io.minidote.state.ArchivedKeys;
 import io.minidote.state.Location;
 import io.minidote.state.StrongRule;
 import io.minidote.store.Layout;
 import io.minidote.transaction.Effect;
+import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.List;

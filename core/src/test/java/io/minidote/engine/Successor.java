@@ -2,12 +2,12 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.minidote.execution.ArchiveReplay;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.FrameCodec;
 import io.minidote.engine.Cluster.Machine;
+import io.minidote.execution.ArchiveReplay;
 import io.minidote.execution.Parts;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;

@@ -1,6 +1,5 @@
 package io.minidote.engine;
 
-import io.minidote.crdt.JsonSites;
 import io.minidote.base.Bytes;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.BoundedCounter;
@@ -17,6 +16,7 @@ import io.minidote.crdt.GrowOnlyMap;
 import io.minidote.crdt.GrowOnlySet;
 import io.minidote.crdt.HyperLogLog;
 import io.minidote.crdt.JsonDocument;
+import io.minidote.crdt.JsonSites;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.MultiValueRegister;

@@ -1,6 +1,5 @@
 package io.minidote.node;
 
-import io.minidote.storage.OperationLog;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.broadcast.Envelope;
@@ -28,6 +27,7 @@ import io.minidote.runtime.SteadyClock;
 import io.minidote.runtime.Subscribers;
 import io.minidote.state.View;
 import io.minidote.storage.NodeStorage;
+import io.minidote.storage.OperationLog;
 import io.minidote.storage.UnusableDirectory;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.minidote.node;
 
-import java.util.TreeMap;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /// The file that lists for the operator which transactions of a forgotten replica its successor has

@@ -1,28 +1,24 @@
 package io.minidote.node;
 
-import io.minidote.execution.ArchiveReplay;
-import io.minidote.clock.Dot;
-import io.minidote.runtime.ArchivedWrites;
-import java.util.concurrent.ArrayBlockingQueue;
-import io.minidote.replica.CallId;
-import java.util.function.Function;
-import java.util.TreeSet;
-import java.util.Map;
-import io.minidote.transaction.ReissuedDots;
-import io.minidote.storage.ArchivedLog;
-import io.minidote.membership.RunHistory;
-import io.minidote.membership.CommonPast;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.broadcast.Tagged;
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.execution.ArchiveReplay;
+import io.minidote.membership.CommonPast;
+import io.minidote.membership.RunHistory;
 import io.minidote.membership.Upgrade;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.node.report.ReissueProgress;
+import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
+import io.minidote.runtime.ArchivedWrites;
 import io.minidote.runtime.Divergence;
+import io.minidote.storage.ArchivedLog;
 import io.minidote.storage.NodeStorage;
+import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
@@ -31,9 +27,13 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Function;
 
 /// Reissues the updates of a forgotten replica that no other replica has.
 ///

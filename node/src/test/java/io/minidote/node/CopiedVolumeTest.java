@@ -1,12 +1,5 @@
 package io.minidote.node;
 
-import java.util.function.LongFunction;
-import io.minidote.storage.DataDirectory;
-import io.minidote.clock.VectorClock;
-import io.minidote.replica.Change;
-import io.minidote.crdt.ResettableCounter;
-import io.minidote.base.Bytes;
-import io.minidote.crdt.Key;
 import static io.minidote.node.Nodes.SET;
 import static io.minidote.node.Nodes.added;
 import static io.minidote.node.Nodes.awaitServing;
@@ -14,7 +7,13 @@ import static io.minidote.node.Nodes.elements;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.minidote.base.Bytes;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.Key;
+import io.minidote.crdt.ResettableCounter;
+import io.minidote.replica.Change;
 import io.minidote.replica.Response;
+import io.minidote.storage.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +21,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongFunction;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

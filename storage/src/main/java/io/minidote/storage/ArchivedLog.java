@@ -1,8 +1,5 @@
 package io.minidote.storage;
 
-import java.util.function.ObjIntConsumer;
-import io.minidote.codec.SavedCodec;
-import io.minidote.execution.ArchiveReplay;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -11,6 +8,8 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
+import io.minidote.codec.SavedCodec;
+import io.minidote.execution.ArchiveReplay;
 import io.minidote.execution.Parts;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
@@ -20,6 +19,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
-
 import java.util.Optional;
 
 /// The file `unsynced`, which tells a start whether the log may have lost acknowledged frames.

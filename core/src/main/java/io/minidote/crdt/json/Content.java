@@ -1,6 +1,5 @@
 package io.minidote.crdt.json;
 
-import io.minidote.crdt.dots.Original;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.base.Fingerprint;
@@ -13,6 +12,7 @@ import io.minidote.clock.DotSet;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;

@@ -1,6 +1,5 @@
 package io.minidote.engine.context;
 
-import io.minidote.clock.HybridTime;
 import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.base.Durations;
@@ -21,6 +20,7 @@ import io.minidote.budget.Price;
 import io.minidote.budget.Shortage;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;

@@ -1,8 +1,8 @@
 package io.minidote.doors.heap;
 
-import java.util.SequencedMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

@@ -1,8 +1,8 @@
 package io.minidote.doors.redis;
 
-import io.minidote.replica.ExpirySettings;
 import io.minidote.base.Bytes;
 import io.minidote.replica.Action;
+import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
 import io.minidote.state.SavedState;

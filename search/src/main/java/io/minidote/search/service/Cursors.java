@@ -1,8 +1,5 @@
 package io.minidote.search.service;
 
-import java.util.function.Consumer;
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.List;
 import io.minidote.search.query.Page;
 import io.minidote.search.query.Row;
 import io.minidote.search.query.SearchBudget;
@@ -12,11 +9,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 

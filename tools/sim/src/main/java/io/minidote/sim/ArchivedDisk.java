@@ -1,14 +1,7 @@
 package io.minidote.sim;
 
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.util.HashSet;
-import java.util.Set;
-import io.minidote.state.ArchivedKeys;
-import io.minidote.clock.Dot;
-import io.minidote.transaction.ReissuedDots;
-import io.minidote.storage.ArchivedLog;
 import io.minidote.broadcast.Tagged;
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Input;
@@ -16,14 +9,21 @@ import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.disk.SimulatedDisk;
+import io.minidote.state.ArchivedKeys;
+import io.minidote.storage.ArchivedLog;
+import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /// The disk of a forgotten replica. Its successor reissues the updates after the cut, one by one,
 /// and lists those that must not be reissued.

@@ -10,7 +10,6 @@ import io.minidote.crdt.entries.HiddenTraces;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.sim.random.Chance;
-import io.minidote.sim.random.Workload;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,10 +1,8 @@
 package io.minidote.sim;
 
-import io.minidote.clock.Dot;
-import io.minidote.transaction.ReissuedDots;
-import io.minidote.storage.ArchivedLog;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.UpdateFailed;
@@ -26,11 +24,13 @@ import io.minidote.sim.workload.Mark;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
+import io.minidote.storage.ArchivedLog;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFull;
 import io.minidote.storage.Retention;
 import io.minidote.store.Layout;
+import io.minidote.transaction.ReissuedDots;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

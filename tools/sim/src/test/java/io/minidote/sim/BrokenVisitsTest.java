@@ -7,9 +7,9 @@ import static io.minidote.sim.DrawnFeaturesTest.with;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.membership.Release;
+import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.sim.BrokenReplicas.Broken;
-import io.minidote.replica.Action;
 import io.minidote.state.View;
 import java.util.List;
 import java.util.function.Predicate;

@@ -1,7 +1,7 @@
 package io.minidote.doors.redis.connection;
 
-import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.base.Bytes;
+import io.minidote.doors.redis.client.DoorContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.state.Location;

@@ -6,7 +6,6 @@ import io.minidote.crdt.Expiry;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.Location;
 import io.minidote.state.View;
-
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.minidote.sim.checker;
 
-import io.minidote.state.Location;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.state.Location;
 import io.minidote.state.View;
 import java.util.Map;
 import java.util.TreeMap;

@@ -1,7 +1,5 @@
 package io.minidote.sim.checker;
 
-import io.minidote.state.Location;
-import java.util.Map;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
@@ -16,8 +14,8 @@ import io.minidote.replica.Settings;
 import io.minidote.replica.Status;
 import io.minidote.replica.WatchEvent;
 import io.minidote.sim.workload.Decision;
-import io.minidote.sim.workload.Journal;
 import io.minidote.sim.workload.Mark;
+import io.minidote.state.Location;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.PointInTime;
 import io.minidote.state.View;
@@ -29,6 +27,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
