@@ -7,7 +7,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// The evictions of other members. An eviction removes its keys at all replicas, whatever their own
+/// The evictions of other members. An eviction removes its keys at all replicas, despite their own
 /// policy is.
 ///
 /// @param keys number of keys that peers have evicted, without those in a merged state

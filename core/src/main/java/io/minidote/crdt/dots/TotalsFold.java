@@ -128,8 +128,8 @@ public record TotalsFold(
     /// The totals that an arriving effect covers, in the order of origins. Its issuer may have
     /// folded more or fewer of them than this replica.
     ///
-    /// It covers the whole folded total here, whatever it names. If it names a folded total, it
-    /// also covers each unnamed total whose last increment it has seen.
+    /// It covers the whole folded total here, named or not. If it names a folded total, it also
+    /// covers each unnamed total whose last increment it has seen.
     ///
     /// @param seen the clock of its issuer's view
     public static List<Base> covered(List<Base> named, OriginTotals totals, VectorClock seen) {

@@ -270,7 +270,7 @@ final class Operator {
         }
     }
 
-    /// Removes a node with its disk, whatever the cluster can spare.
+    /// Removes a node with its disk, even if the cluster cannot spare it.
     void remove(SimulatedNode node) {
         removed++;
         node.lose();
