@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// The evictions of other members. An eviction removes its keys at all replicas, despite their own
-/// policy is.
+/// policies.
 ///
 /// @param keys number of keys that peers have evicted, without those in a merged state
 /// @param own the policy of this node for the Redis databases
