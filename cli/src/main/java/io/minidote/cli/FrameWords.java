@@ -55,8 +55,9 @@ final class FrameWords implements Function<Frame, String> {
                                     announced.stream().map(FrameWords::words))
                             .collect(Collectors.joining(", "));
             case Transaction.Founded(var cluster) -> "founds cluster %016x".formatted(cluster);
-            case Transaction.Joined(var replica, var brings) ->
-                    "lets %s join, which brings %s".formatted(replica, brings);
+            case Transaction.Joined(var replica, var brings, var role) ->
+                    "lets %s join%s, which brings %s"
+                            .formatted(replica, role.isEdge() ? " as " + role : "", brings);
             case Transaction.Forgotten(var replica) -> "begins the removal of " + replica;
             case Transaction.Assembled(var parts) -> "applies the changes in " + parts + " parts";
             case Transaction.Destroyed(var replica) ->

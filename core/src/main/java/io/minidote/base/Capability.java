@@ -74,7 +74,9 @@ public enum Capability {
     /// A member tells a peer how many events that peer has reported.
     RETURNED_FLOORS(7),
     /// A forgotten replica asks for the progress of its removal, and waits for its end.
-    REMOVAL_WAITS(7);
+    REMOVAL_WAITS(7),
+    /// Members that dial out only, and have no vote.
+    EDGES(7);
 
     private final int level;
 

@@ -67,11 +67,24 @@ public sealed interface PeerMessage {
     /// @param clock what the sender has
     /// @param addressee the replica that a sender without a cluster has heard under the receiver's
     ///   name, or the sender itself if it has heard none. The earlier release names no addressee
+    /// @param role that of the sender. Earlier releases can't read the greeting of an edge
     record Hello(
-            Phase phase, List<String> configured, VectorClock clock, Optional<ReplicaId> addressee)
+            Phase phase,
+            List<String> configured,
+            VectorClock clock,
+            Optional<ReplicaId> addressee,
+            Role role)
             implements PeerMessage {
         public Hello {
             configured = List.copyOf(configured);
+        }
+
+        public Hello(
+                Phase phase,
+                List<String> configured,
+                VectorClock clock,
+                Optional<ReplicaId> addressee) {
+            this(phase, configured, clock, addressee, Role.HUB);
         }
 
         public Hello(Phase phase, List<String> configured, VectorClock clock) {
@@ -82,7 +95,13 @@ public sealed interface PeerMessage {
     /// Asks a complete member to broadcast the sender's join.
     ///
     /// @param brings what the sender has from an earlier incarnation, empty for a fresh disk
-    record AskToJoin(VectorClock brings) implements PeerMessage {}
+    /// @param role that of the sender. Earlier releases can't read the request of an edge, so they
+    ///   never admit it as a hub
+    record AskToJoin(VectorClock brings, Role role) implements PeerMessage {
+        public AskToJoin(VectorClock brings) {
+            this(brings, Role.HUB);
+        }
+    }
 
     /// Consecutive transactions of one origin, sent by itself or by another replica.
     ///

@@ -5,6 +5,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
+import io.minidote.broadcast.Role;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -53,6 +54,8 @@ public final class FrameCodec {
 
     /// Changes with several sections. They have no request id.
     private static final int SECTIONS = 11;
+
+    private static final int JOINED_AS_EDGE = 20;
 
     /// Maximum length of a transaction in parts: it is decoded from one array.
     public static final int MOST_IN_PARTS = 2_000 << 20;
@@ -116,8 +119,8 @@ public final class FrameCodec {
                 out.writeByte(FOUNDED);
                 out.writeLong(cluster);
             }
-            case Transaction.Joined(var replica, var brings) -> {
-                out.writeByte(JOINED);
+            case Transaction.Joined(var replica, var brings, var role) -> {
+                writeKind(role, JOINED, JOINED_AS_EDGE, out);
                 out.writeReplica(replica);
                 out.writeClock(brings);
             }
@@ -280,6 +283,10 @@ public final class FrameCodec {
                 yield new Transaction.Founded(cluster);
             }
             case JOINED -> new Transaction.Joined(in.readReplica(), in.readClock());
+            case JOINED_AS_EDGE -> {
+                var role = readEdge(in);
+                yield new Transaction.Joined(in.readReplica(), in.readClock(), role);
+            }
             case FORGOTTEN -> new Transaction.Forgotten(in.readReplica());
             case DESTROYED -> new Transaction.Destroyed(in.readReplica());
             case ASSEMBLED ->
@@ -358,6 +365,24 @@ public final class FrameCodec {
                     bytes.length() + " bytes");
         }
         return bytes;
+    }
+
+    /// Writes the kind that belongs to a role. The site follows that of an edge.
+    static void writeKind(Role role, int ofHub, int ofEdge, CausalWriter out) {
+        out.writeByte(role.isEdge() ? ofEdge : ofHub);
+        if (role.isEdge()) {
+            out.writeText(role.site());
+        }
+    }
+
+    /// Reads the site of an edge.
+    static Role readEdge(CausalReader in) {
+        var start = in.position();
+        var site = in.readText();
+        if (!site.isEmpty() && !ReplicaId.isName(site)) {
+            throw in.malformed(start, "the name of a site", site.length() + " other characters");
+        }
+        return Role.edge(site);
     }
 
     /// Writes a counter for each replica.

@@ -7,6 +7,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
+import io.minidote.broadcast.Role;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.broadcast.Topic;
 import io.minidote.clock.CausalReader;
@@ -84,6 +85,8 @@ public final class PeerCodec {
     private static final int TAKEN = 113;
 
     private static final int RUNS_AND_FLOOR = 100;
+    private static final int HELLO_OF_EDGE = 120;
+    private static final int ASK_TO_JOIN_AS_EDGE = 121;
 
     /// A probe is written as a pull of the events of an invented origin with this name, and its
     /// echo as the empty answer. So replicas of every release answer it.
@@ -119,14 +122,19 @@ public final class PeerCodec {
         out.writeReplica(envelope.from());
         out.writeLong(envelope.cluster());
         switch (envelope.message()) {
-            case PeerMessage.Hello(var phase, var configured, var clock, var addressee) -> {
-                out.writeByte(HELLO);
+            case PeerMessage.Hello(
+                            var phase,
+                            var configured,
+                            var clock,
+                            var addressee,
+                            var role) -> {
+                FrameCodec.writeKind(role, HELLO, HELLO_OF_EDGE, out);
                 out.writeByte(PHASES.indexOf(phase));
                 out.writeAll(configured, out::writeText);
                 out.writeClock(addressee.map(PeerCodec::asClock).orElse(clock));
             }
-            case PeerMessage.AskToJoin(var brings) -> {
-                out.writeByte(ASK_TO_JOIN);
+            case PeerMessage.AskToJoin(var brings, var role) -> {
+                FrameCodec.writeKind(role, ASK_TO_JOIN, ASK_TO_JOIN_AS_EDGE, out);
                 out.writeClock(brings);
             }
             case PeerMessage.OfRoutes message -> RouteCodec.write(message, out);
@@ -355,7 +363,12 @@ public final class PeerCodec {
                 from,
                 cluster,
                 switch (kind) {
-                    case HELLO -> readHello(in);
+                    case HELLO -> readHello(Role.HUB, in);
+                    case HELLO_OF_EDGE -> readHello(FrameCodec.readEdge(in), in);
+                    case ASK_TO_JOIN_AS_EDGE -> {
+                        var role = FrameCodec.readEdge(in);
+                        yield new PeerMessage.AskToJoin(in.readClock(), role);
+                    }
                     case ASK_TO_JOIN -> new PeerMessage.AskToJoin(in.readClock());
                     case UPDATES -> readUpdates(in);
                     case DELIVERED ->
@@ -451,7 +464,7 @@ public final class PeerCodec {
         return VectorClock.EMPTY.with(addressee, 1);
     }
 
-    private static PeerMessage.Hello readHello(CausalReader in) {
+    private static PeerMessage.Hello readHello(Role role, CausalReader in) {
         var phase = readPhase(in);
         var configured = in.readAll("names", in::readText);
         var clock = in.readClock();
@@ -460,8 +473,9 @@ public final class PeerCodec {
                         phase,
                         configured,
                         VectorClock.EMPTY,
-                        Optional.of(clock.replicas().getFirst()))
-                : new PeerMessage.Hello(phase, configured, clock);
+                        Optional.of(clock.replicas().getFirst()),
+                        role)
+                : new PeerMessage.Hello(phase, configured, clock, Optional.empty(), role);
     }
 
     static void writeTimeOfDay(PeerMessage.TimeOfDay time, CausalWriter out) {

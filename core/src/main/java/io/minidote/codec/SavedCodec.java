@@ -128,8 +128,16 @@ public final class SavedCodec {
                     out.writeTime(head.time());
                 });
         out.writeVarint(saved.view().answers().size());
-        if (!saved.chains().isEmpty()) {
+        var edges = saved.view().membership().edges();
+        if (!saved.chains().isEmpty() || !edges.isEmpty()) {
             ChainCodec.write(saved.chains(), out);
+        }
+        if (!edges.isEmpty()) {
+            out.writeVarint(edges.size());
+            edges.forEach((edge, role) -> {
+                out.writeReplica(edge);
+                out.writeText(role.site());
+            });
         }
         return out.toBytes();
     }
@@ -179,7 +187,13 @@ public final class SavedCodec {
                     new Membership.Retirement(FrameCodec.readEvents(in), in.readDot()));
         }
         return new Membership(
-                cluster, joins, leaving, retired, FrameCodec.readCounters(in), in.readReplicas());
+                cluster,
+                joins,
+                leaving,
+                retired,
+                FrameCodec.readCounters(in),
+                in.readReplicas(),
+                new TreeMap<>());
     }
 
     private static void writeConverted(SavedState saved, int chunkBytes, Sink sink) {
@@ -372,6 +386,10 @@ public final class SavedCodec {
             answersLeft = (int) in.readVarint(Integer.MAX_VALUE, "a number of answers");
             if (in.remaining() > 0) {
                 chains = ChainCodec.read(in);
+            }
+            if (in.remaining() > 0) {
+                in.readMap("edges", CausalReader::readReplica, FrameCodec::readEdge)
+                        .forEach((edge, role) -> membership = membership.withRole(edge, role));
             }
             while (objects.replaces && in.skip(0)) {
                 continue;

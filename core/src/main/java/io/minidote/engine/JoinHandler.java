@@ -1,8 +1,10 @@
 package io.minidote.engine;
 
+import io.minidote.base.Capability;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
+import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
@@ -14,6 +16,10 @@ import java.util.Optional;
 
 /// Carries out what [JoinDecision] decides, and admits other replicas.
 final class JoinHandler {
+
+    private static final String NEEDS_LEVEL =
+            "an edge needs format level %d: upgrade all hubs, and release a hold of the level"
+                    .formatted(Capability.EDGES.level());
 
     private final ReplicaContext context;
     private final Writer writer;
@@ -87,7 +93,10 @@ final class JoinHandler {
         var asked = fetcher.isBusy() ? fetcher.waitsFor() : Optional.of(member);
         asked.ifPresent(donor -> {
             upgradeHandler.tell(donor);
-            context.send(donor.name(), new PeerMessage.AskToJoin(context.published().clock()));
+            context.send(
+                    donor.name(),
+                    new PeerMessage.AskToJoin(
+                            context.published().clock(), context.settings.role()));
         });
         if (context.lifecycle.phase() == Phase.EMPTY) {
             fetcher.begin(member);
@@ -118,8 +127,9 @@ final class JoinHandler {
     /// Admits a replica that asks to join, or refuses it.
     ///
     /// @param brings its clock
-    void join(ReplicaId replica, VectorClock brings) {
-        if (!context.lifecycle.isComplete()
+    void join(ReplicaId replica, VectorClock brings, Role role) {
+        if (context.settings.isEdge()
+                || !context.lifecycle.isComplete()
                 || context.lifecycle.hasEnded()
                 || context.lifecycle.isExpelled()
                 || context.lifecycle.isLeaving()
@@ -128,6 +138,10 @@ final class JoinHandler {
         }
         if (context.membership().cutOff(brings).isPresent() || context.isCutOff(brings)) {
             removalHandler.tellForgotten(replica);
+            return;
+        }
+        if (role.isEdge() && !Capability.EDGES.isIn(context.state.level())) {
+            context.send(replica.name(), new PeerMessage.Refused(NEEDS_LEVEL));
             return;
         }
         var refusal =
@@ -139,7 +153,7 @@ final class JoinHandler {
                     .replaced(replica, context.membership())
                     .ifPresent(earlier -> writer.issue(new Transaction.Forgotten(earlier)));
         } else if (upgradeHandler.admits(replica)
-                && writer.issue(new Transaction.Joined(replica, brings)).isEmpty()) {
+                && writer.issue(new Transaction.Joined(replica, brings, role)).isEmpty()) {
             upgradeHandler.joined(replica);
         }
     }

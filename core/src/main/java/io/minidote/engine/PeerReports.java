@@ -161,7 +161,8 @@ final class PeerReports {
                         context.lifecycle.phase(),
                         context.joinDecision.configured(),
                         abridged(context.published().clock(), peer),
-                        addressee(peer)));
+                        addressee(peer),
+                        context.settings.role()));
         if (context.membership().members().stream()
                 .anyMatch(member -> member.name().equals(peer) && context.accepts(member))) {
             context.send(peer, context.time.machines().message());
@@ -433,7 +434,12 @@ final class PeerReports {
         var state = content.state();
         if (report.base() != 0 && report.greeting().isPresent()) {
             handler.accept(
-                    new PeerMessage.Hello(PeerMessage.Phase.COMPLETE, List.of(), state.clock()));
+                    new PeerMessage.Hello(
+                            PeerMessage.Phase.COMPLETE,
+                            List.of(),
+                            state.clock(),
+                            Optional.empty(),
+                            context.membership().role(from)));
             handler.accept(report.greeting().get());
         }
         var delivered =

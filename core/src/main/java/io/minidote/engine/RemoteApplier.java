@@ -317,7 +317,7 @@ final class RemoteApplier {
 
     private void apply(CausalBroadcast.Delivery<Transaction> delivery) {
         var tagged = Parts.assemble(context.state, delivery.tagged());
-        if (tagged.payload() instanceof Transaction.Joined(var replica, _)
+        if (tagged.payload() instanceof Transaction.Joined(var replica, _, _)
                 && replica.equals(context.self)) {
             var donor = tagged.first().replica();
             removalHandler.admitted(context.membership().excusedBy(donor), tagged.after());

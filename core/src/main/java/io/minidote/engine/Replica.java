@@ -631,8 +631,8 @@ public final class Replica {
                     PeerMessage.Compare _,
                     PeerMessage.OfFailover _ -> {}
             case PeerMessage.Accepts accepts -> upgradeHandler.accepts(from, accepts);
-            case PeerMessage.AskToJoin(var brings) -> {
-                joinHandler.join(from, brings);
+            case PeerMessage.AskToJoin(var brings, var role) -> {
+                joinHandler.join(from, brings, role);
                 stateRequests.retry(from);
             }
             case PeerMessage.Updates updates -> remoteApplier.updates(from, updates);

@@ -140,6 +140,7 @@ final class UpgradeHandler {
     void announceSite() {
         var site = context.copies.rule().site();
         if (!site.equals(context.state.upgrade().sites().of(context.self))
+                && !context.settings.isEdge()
                 && context.lifecycle.isActive()) {
             var before = context.state.get(Upgrade.key(context.self));
             var _ = writer.issue(AnnouncedSetting.SITE.announcement(context.self, before, site));

@@ -357,8 +357,8 @@ public final class WorkingState implements BaseState {
                     apply(changes.effects(), stamps(tagged, tagged.time()), changed);
             case Transaction.Founded(var cluster) ->
                     membership = membership.founded(cluster, origin);
-            case Transaction.Joined(var replica, _) ->
-                    membership = membership.joined(replica, origin);
+            case Transaction.Joined(var replica, _, var role) ->
+                    membership = membership.joined(replica, origin).withRole(replica, role);
             case Transaction.Forgotten(var replica) ->
                     membership =
                             replica.equals(origin)

@@ -3,6 +3,7 @@ package io.minidote.membership;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.PeerMessage.Phase;
+import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.time.Duration;
@@ -190,6 +191,11 @@ public final class JoinDecision {
         return heard.values().stream()
                 .anyMatch(each ->
                         each.from().equals(replica) && each.hello().phase() == Phase.COMPLETE);
+    }
+
+    /// The role that the node of this name has stated, if it was heard lately.
+    public Optional<Role> roleOf(String name) {
+        return Optional.ofNullable(heard.get(name)).map(each -> each.hello().role());
     }
 
     /// The replica that was heard last under a name.

@@ -1,5 +1,6 @@
 package io.minidote.membership;
 
+import io.minidote.broadcast.Role;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -16,6 +17,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The members of the cluster. Only delivered transactions and merges change it, so replicas that
@@ -41,13 +43,15 @@ import java.util.stream.Stream;
 ///   updates
 /// @param ended the forgotten replicas that can't do anything again: they have left by themselves,
 ///   or their disks are destroyed
+/// @param edges the members that are edges, with their roles. All others are hubs
 public record Membership(
         long cluster,
         NavigableMap<ReplicaId, SortedSet<ReplicaId>> joins,
         NavigableMap<ReplicaId, NavigableMap<ReplicaId, Long>> leaving,
         NavigableMap<ReplicaId, Retirement> retired,
         NavigableMap<ReplicaId, Long> reissued,
-        SortedSet<ReplicaId> ended) {
+        SortedSet<ReplicaId> ended,
+        NavigableMap<ReplicaId, Role> edges) {
 
     public static final Membership NONE =
             new Membership(
@@ -56,7 +60,8 @@ public record Membership(
                     new TreeMap<>(),
                     new TreeMap<>(),
                     new TreeMap<>(),
-                    new TreeSet<>());
+                    new TreeSet<>(),
+                    new TreeMap<>());
 
     /// The end of a forgetting.
     ///
@@ -77,6 +82,7 @@ public record Membership(
         retired = Collections.unmodifiableNavigableMap(new TreeMap<>(retired));
         reissued = Collections.unmodifiableNavigableMap(new TreeMap<>(reissued));
         ended = Collections.unmodifiableSortedSet(new TreeSet<>(ended));
+        edges = Collections.unmodifiableNavigableMap(new TreeMap<>(edges));
     }
 
     public boolean contains(ReplicaId replica) {
@@ -118,13 +124,61 @@ public record Membership(
                         .allMatch(gone -> ended.contains(gone) || gone.name().equals(self.name()));
     }
 
+    // --- hubs and edges
+
+    public boolean hasEdges() {
+        return !edges.isEmpty();
+    }
+
+    /// False for a replica that is no member.
+    public boolean isEdge(ReplicaId replica) {
+        return edges.containsKey(replica);
+    }
+
+    public Role role(ReplicaId member) {
+        return edges.getOrDefault(member, Role.HUB);
+    }
+
+    /// The remaining members that are no edges.
+    public SortedSet<ReplicaId> hubs() {
+        return edges.isEmpty() ? remaining() : remaining(member -> !isEdge(member));
+    }
+
+    /// Whether these are two edges at one site.
+    public boolean shareSite(ReplicaId one, ReplicaId other) {
+        return !one.equals(other) && role(one).sharesSiteWith(role(other));
+    }
+
+    /// The remaining edges at the site of `edge`, with that edge itself.
+    public SortedSet<ReplicaId> siteOf(ReplicaId edge) {
+        return remaining(member -> member.equals(edge) || shareSite(edge, member));
+    }
+
+    /// Whether `member` counts when `self` waits for members: a hub counts the hubs, and an edge
+    /// its own site.
+    public boolean counts(ReplicaId self, ReplicaId member) {
+        return isEdge(self) ? member.equals(self) || shareSite(self, member) : !isEdge(member);
+    }
+
+    /// The remaining members that `self` [#counts], with itself.
+    public SortedSet<ReplicaId> countedBy(ReplicaId self) {
+        return isEdge(self) ? siteOf(self) : hubs();
+    }
+
+    private SortedSet<ReplicaId> remaining(Predicate<ReplicaId> which) {
+        var chosen = new TreeSet<>(remaining());
+        chosen.removeIf(which.negate());
+        return Collections.unmodifiableSortedSet(chosen);
+    }
+
     // --- what transactions change
 
     /// A cluster is founded once; a later founding changes nothing.
     public Membership founded(long cluster, ReplicaId by) {
         return this.cluster != 0
                 ? this
-                : new Membership(cluster, joins, leaving, retired, reissued, ended).joined(by, by);
+                : new Membership(cluster, joins, leaving, retired, reissued, ended, edges)
+                        .joined(by, by);
     }
 
     /// Several members may admit the same replica. Then it is excused only if all of them had
@@ -137,7 +191,21 @@ public record Membership(
         }
         var more = new TreeMap<>(joins);
         more.merge(replica, excusedBy(by), Membership::common);
-        return new Membership(cluster, more, leaving, retired, reissued, ended);
+        return new Membership(cluster, more, leaving, retired, reissued, ended, edges);
+    }
+
+    /// Records the role with which a member was admitted.
+    public Membership withRole(ReplicaId member, Role role) {
+        if (!role.isEdge() || !contains(member)) {
+            return this;
+        }
+        var more = merged(edges, ofOne(member, role), Membership::either);
+        return new Membership(cluster, joins, leaving, retired, reissued, ended, more);
+    }
+
+    /// Concurrent admissions differ only if the node's settings have changed between them.
+    private static Role either(Role one, Role other) {
+        return one.site().compareTo(other.site()) <= 0 ? one : other;
     }
 
     /// Begins the forgetting of `replica`, even if its join has not been delivered here.
@@ -147,7 +215,7 @@ public record Membership(
         }
         var more = new TreeMap<>(leaving);
         more.putIfAbsent(replica, Collections.emptyNavigableMap());
-        return new Membership(cluster, joins, more, retired, reissued, ended);
+        return new Membership(cluster, joins, more, retired, reissued, ended, edges);
     }
 
     public Membership ceased(ReplicaId by, NavigableMap<ReplicaId, Long> upTo) {
@@ -155,7 +223,7 @@ public record Membership(
         upTo.forEach((leaver, counter) ->
                 more.computeIfPresent(
                         leaver, (_, ceased) -> merged(ceased, ofOne(by, counter), Math::max)));
-        return new Membership(cluster, joins, more, retired, reissued, ended);
+        return new Membership(cluster, joins, more, retired, reissued, ended, edges);
     }
 
     public Membership retired(ReplicaId replica, long at, Dot by) {
@@ -165,7 +233,8 @@ public record Membership(
                         leaving,
                         merged(retired, ofOne(replica, new Retirement(at, by)), Retirement::or),
                         reissued,
-                        ended)
+                        ended,
+                        edges)
                 .withoutRetired();
     }
 
@@ -176,12 +245,13 @@ public record Membership(
                 leaving,
                 retired,
                 merged(reissued, ofOne(of, upTo), Math::max),
-                ended);
+                ended,
+                edges);
     }
 
     public Membership ended(ReplicaId replica) {
         return new Membership(
-                cluster, joins, leaving, retired, reissued, both(ended, List.of(replica)));
+                cluster, joins, leaving, retired, reissued, both(ended, List.of(replica)), edges);
     }
 
     /// The members after both histories: retired overrides leaving, and leaving overrides joined.
@@ -192,7 +262,8 @@ public record Membership(
                         merged(leaving, other.leaving, (a, b) -> merged(a, b, Math::max)),
                         merged(retired, other.retired, Retirement::or),
                         merged(reissued, other.reissued, Math::max),
-                        both(ended, other.ended))
+                        both(ended, other.ended),
+                        merged(edges, other.edges, Membership::either))
                 .withoutRetired();
     }
 
@@ -212,7 +283,9 @@ public record Membership(
                 leaving.put(leaver, Collections.unmodifiableNavigableMap(rest));
             }
         });
-        return new Membership(cluster, joins, leaving, retired, reissued, ended);
+        var edges = new TreeMap<>(this.edges);
+        edges.keySet().removeAll(retired.keySet());
+        return new Membership(cluster, joins, leaving, retired, reissued, ended, edges);
     }
 
     private SortedSet<ReplicaId> without(Collection<ReplicaId> excused) {

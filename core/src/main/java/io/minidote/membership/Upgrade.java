@@ -48,7 +48,7 @@ import java.util.function.Function;
 /// @param accepted the highest level that each member reads
 /// @param required the level that each member requires of replicas that join
 /// @param largest the bytes of the largest transaction that each takes, as far as it has said so
-/// @param sites announced in the same sets
+/// @param sites announced in the same sets; that of an edge is part of its role
 /// @param policies the eviction policies, announced likewise
 public record Upgrade(
         SortedSet<ReplicaId> members,
@@ -98,7 +98,10 @@ public record Upgrade(
             latest(announced).ifPresent(size -> largest.put(member, size.bytes()));
         }
         Function<ReplicaId, GrowOnlySet> sets = member -> objects.apply(key(member));
-        var sites = new MemberSites(AnnouncedSetting.SITE.read(membership.members(), sets));
+        var byMember = AnnouncedSetting.SITE.read(membership.members(), sets);
+        membership.edges().forEach((edge, role) -> byMember.put(edge, role.site()));
+        byMember.values().removeIf(String::isEmpty);
+        var sites = new MemberSites(byMember);
         var policies = AnnouncedSetting.EVICTION_POLICY.read(membership.members(), sets);
         var hold = LevelHold.of(objects.apply(LevelHold.KEY));
         return new Upgrade(

@@ -1,6 +1,7 @@
 package io.minidote.replica;
 
 import io.minidote.broadcast.ExchangeLimits;
+import io.minidote.broadcast.Role;
 import io.minidote.eviction.Eviction;
 import io.minidote.membership.Release;
 import io.minidote.membership.Seeds;
@@ -29,6 +30,7 @@ import java.util.TreeSet;
 /// @param expiring `expiry.delay` and `limit.expired`: the removal of expired content
 /// @param release the assumption about the releases of the members
 /// @param eviction `maxmemory-policy` and the use of keys, which change while the replica runs
+/// @param edges `node.role` and `edge.forget-after`
 public record Settings(
         List<String> peers,
         Seeds seeds,
@@ -45,7 +47,8 @@ public record Settings(
         WatchLimits watches,
         ExpirySettings expiring,
         Release release,
-        Eviction eviction) {
+        Eviction eviction,
+        EdgeSettings edges) {
 
     public Settings {
         peers = List.copyOf(new TreeSet<>(peers));
@@ -77,28 +80,41 @@ public record Settings(
                 WatchLimits.USUAL,
                 ExpirySettings.USUAL,
                 Release.ASSUMED,
-                new Eviction());
+                new Eviction(),
+                EdgeSettings.USUAL);
     }
 
     public Settings with(ExpirySettings expiring) {
-        return with(startedOver, memory, dedup, release, expiring);
+        return with(startedOver, memory, dedup, release, expiring, edges);
     }
 
     public Settings with(MemoryLimit memory) {
-        return with(startedOver, memory, dedup, release, expiring);
+        return with(startedOver, memory, dedup, release, expiring, edges);
     }
 
     public Settings with(DedupWindow dedup) {
-        return with(startedOver, memory, dedup, release, expiring);
+        return with(startedOver, memory, dedup, release, expiring, edges);
     }
 
     public Settings with(Release release) {
-        return with(startedOver, memory, dedup, release, expiring);
+        return with(startedOver, memory, dedup, release, expiring, edges);
+    }
+
+    public Settings with(EdgeSettings edges) {
+        return with(startedOver, memory, dedup, release, expiring, edges);
+    }
+
+    public Role role() {
+        return edges.role();
+    }
+
+    public boolean isEdge() {
+        return edges.role().isEdge();
     }
 
     /// The same settings after the data of a forgotten replica was archived.
     public Settings afterStartingOver() {
-        return with(true, memory, dedup, release, expiring);
+        return with(true, memory, dedup, release, expiring, edges);
     }
 
     private Settings with(
@@ -106,7 +122,8 @@ public record Settings(
             MemoryLimit memory,
             DedupWindow dedup,
             Release release,
-            ExpirySettings expiring) {
+            ExpirySettings expiring,
+            EdgeSettings edges) {
         return new Settings(
                 peers,
                 seeds,
@@ -123,6 +140,7 @@ public record Settings(
                 watches,
                 expiring,
                 release,
-                eviction);
+                eviction,
+                edges);
     }
 }

@@ -2,6 +2,7 @@ package io.minidote.transaction;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
+import io.minidote.broadcast.Role;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -113,7 +114,16 @@ public sealed interface Transaction {
     /// `replica` is a member, and counts for stability, from the delivery of this on.
     ///
     /// @param brings its clock, empty for a fresh disk
-    record Joined(ReplicaId replica, VectorClock brings) implements Transaction {}
+    record Joined(ReplicaId replica, VectorClock brings, Role role) implements Transaction {
+        public Joined(ReplicaId replica, VectorClock brings) {
+            this(replica, brings, Role.HUB);
+        }
+
+        @Override
+        public int level() {
+            return role.isEdge() ? Capability.EDGES.level() : 0;
+        }
+    }
 
     /// Begins the forgetting of `replica`, which leaves or is lost. A replica that delivers this
     /// accepts nothing more from it.

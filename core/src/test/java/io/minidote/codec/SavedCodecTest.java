@@ -107,7 +107,8 @@ class SavedCodecTest {
                 leaving,
                 retired,
                 new TreeMap<>(Map.of(C, 11L)),
-                new TreeSet<>(List.of(C)));
+                new TreeSet<>(List.of(C)),
+                new TreeMap<>());
     }
 
     private static List<Bytes> chunks(SavedState saved) {

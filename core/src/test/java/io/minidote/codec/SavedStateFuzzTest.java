@@ -166,7 +166,8 @@ class SavedStateFuzzTest extends FuzzTarget {
                 leaving,
                 retired,
                 new TreeMap<>(Map.of(gone, 11L)),
-                new TreeSet<>(List.of(gone)));
+                new TreeSet<>(List.of(gone)),
+                new TreeMap<>());
     }
 
     private static byte[] bytes(SavedState saved) {

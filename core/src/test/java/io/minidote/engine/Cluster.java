@@ -6,6 +6,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Role;
 import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.StateChunk;
 import io.minidote.clock.ReplicaId;
@@ -21,6 +22,7 @@ import io.minidote.membership.Seeds;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Change;
+import io.minidote.replica.EdgeSettings;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Input;
 import io.minidote.replica.Input.FetchFailed.Cause;
@@ -170,7 +172,8 @@ final class Cluster {
                     watches,
                     expiring,
                     releases.getOrDefault(id.name(), settings.release()),
-                    settings.eviction());
+                    settings.eviction(),
+                    new EdgeSettings(roles.getOrDefault(id.name(), Role.HUB), forgetEdgesAfter));
         }
 
         void restart() {
@@ -470,6 +473,11 @@ final class Cluster {
     /// Which releases some run, from their next start on.
     final Map<String, Release> releases = new TreeMap<>();
 
+    /// The roles of the edges, and their time until they are forgotten, from the next start on.
+    final Map<String, Role> roles = new TreeMap<>();
+
+    Duration forgetEdgesAfter = EdgeSettings.USUAL.forgetAfter();
+
     Instant now = Instant.parse("2026-01-01T00:00:00Z");
     private int asked;
 
@@ -526,6 +534,14 @@ final class Cluster {
         var cluster = new Cluster(names);
         cluster.settle();
         return cluster;
+    }
+
+    /// Starts an empty edge that knows the configured nodes, and lets it join.
+    Machine addEdge(String name, String site) {
+        roles.put(name, Role.edge(site));
+        wipe(name, machines.size() + 1);
+        settle();
+        return machine(name);
     }
 
     /// The disk is gone: a fresh replica under the old name.

@@ -18,6 +18,7 @@ interface AllSettings
             List.of(
                     NODE_NAME,
                     NODE_SITE,
+                    NODE_ROLE,
                     DATA_DIR,
                     PATHS_RELATIVE_TO,
                     REDIS_HOST,
@@ -55,6 +56,7 @@ interface AllSettings
                     NODES,
                     JOIN,
                     JOIN_EXPECT,
+                    EDGE_FORGET_AFTER,
                     COMPARE_EVERY,
                     WRITE_COPIES,
                     WRITE_SITES,

@@ -3,6 +3,7 @@ package io.minidote.node;
 import io.minidote.base.Excerpt;
 import io.minidote.base.NullCheck;
 import io.minidote.broadcast.ExchangeLimits;
+import io.minidote.broadcast.Role;
 import io.minidote.consensus.GroupOptions;
 import io.minidote.eviction.Eviction;
 import io.minidote.link.LinkOptions;
@@ -16,6 +17,7 @@ import io.minidote.memory.MemoryGuard;
 import io.minidote.memory.MemoryPlan;
 import io.minidote.memory.ProcessMemory;
 import io.minidote.replica.CopyRule;
+import io.minidote.replica.EdgeSettings;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Settings;
@@ -512,7 +514,17 @@ public final class Configuration {
                 new WatchLimits(get(Setting.LIMIT_WATCHES), get(Setting.LIMIT_WATCH_HISTORY)),
                 new ExpirySettings(get(Setting.EXPIRY_DELAY), get(Setting.LIMIT_EXPIRED)),
                 Release.ANNOUNCED,
-                eviction);
+                eviction,
+                new EdgeSettings(role(), get(Setting.EDGE_FORGET_AFTER)));
+    }
+
+    /// Whether `node.role` is `edge`.
+    public boolean isEdge() {
+        return get(Setting.NODE_ROLE).equals("edge");
+    }
+
+    Role role() {
+        return isEdge() ? Role.edge(get(Setting.NODE_SITE)) : Role.HUB;
     }
 
     /// What a view of an earlier moment may weigh.

@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.replica.EdgeSettings;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.state.DedupWindow;
@@ -19,6 +20,19 @@ interface NodeSettings {
                     SettingType.SITE,
                     "",
                     "name of this node's data centre or zone, for routes, write.sites and the choice of voters");
+
+    Setting<String> NODE_ROLE =
+            new Setting<>(
+                    "node.role",
+                    SettingType.word("hub", "edge"),
+                    "hub",
+                    "an edge dials out only, serves without a link, and has no vote; hubs never wait for it");
+
+    Setting<Duration> EDGE_FORGET_AFTER =
+            Setting.duration(
+                    "edge.forget-after",
+                    EdgeSettings.USUAL.forgetAfter(),
+                    "running time after which this hub forgets an absent edge that is alone at its site; 0 s: never");
 
     Setting<String> PATHS_RELATIVE_TO =
             new Setting<>(

@@ -165,7 +165,7 @@ final class Groups {
         isFoundedByForce |=
                 toldToFound.contains(origin)
                         && (tagged.payload() instanceof Transaction.Founded
-                                || tagged.payload() instanceof Transaction.Joined(var joiner, _)
+                                || tagged.payload() instanceof Transaction.Joined(var joiner, _, _)
                                         && joiner.equals(origin));
         if (origin.name().equals(StrongFact.GROUP_NAME) && !logged.contains(tagged.first())) {
             if (logged.get(origin) == 0) {

@@ -3,6 +3,7 @@ package io.minidote.sim;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.eviction.Eviction;
 import io.minidote.membership.Seeds;
+import io.minidote.replica.EdgeSettings;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Settings;
 import io.minidote.replica.WatchLimits;
@@ -56,6 +57,7 @@ final class SmallSettings {
                                 EXPIRING.delay(), EXPIRING.keys(), DeadlineClient.PER_STEP)
                         : EXPIRING,
                 node.release(),
-                node.run().has(Feature.EVICTION) ? CacheClient.eviction(salt) : new Eviction());
+                node.run().has(Feature.EVICTION) ? CacheClient.eviction(salt) : new Eviction(),
+                EdgeSettings.USUAL);
     }
 }

@@ -234,7 +234,8 @@ class BrokenStorageTest {
                                         settings.watches(),
                                         settings.expiring(),
                                         settings.release(),
-                                        settings.eviction()),
+                                        settings.eviction(),
+                                        settings.edges()),
                                 saved));
     }
 

@@ -135,7 +135,7 @@ final class NothingGoneTooEarly extends Checker {
                 promised);
         switch (tagged.payload()) {
             case Transaction.Founded _ -> joined(at, tagged.first());
-            case Transaction.Joined(var replica, _) -> joined(replica, tagged.first());
+            case Transaction.Joined(var replica, _, _) -> joined(replica, tagged.first());
             case Transaction.Forgotten _ -> forgotten = true;
             case Transaction.Changes changes -> changed(tagged, changes);
             case Transaction.Reissued _,

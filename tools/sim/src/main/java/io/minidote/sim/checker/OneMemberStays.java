@@ -87,7 +87,7 @@ final class OneMemberStays extends Checker {
         var by = dot.replica();
         if (transaction instanceof Transaction.Founded) {
             keepers.add(by);
-        } else if (transaction instanceof Transaction.Joined(var joiner, _)
+        } else if (transaction instanceof Transaction.Joined(var joiner, _, _)
                 && !announced.contains(joiner)) {
             keepers.add(joiner);
         } else if (transaction.equals(new Transaction.Forgotten(by))) {

@@ -163,7 +163,7 @@ public final class P8Available extends Checker {
                 }
                 switch (tagged.payload()) {
                     case Transaction.Forgotten(var gone) -> gone(gone);
-                    case Transaction.Joined(var joiner, _) -> goneBefore(joiner);
+                    case Transaction.Joined(var joiner, _, _) -> goneBefore(joiner);
                     case Transaction.Founded _,
                             Transaction.Changes _,
                             Transaction.Destroyed _,

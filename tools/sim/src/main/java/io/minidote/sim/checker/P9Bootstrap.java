@@ -43,7 +43,7 @@ final class P9Bootstrap extends Checker {
             case Event.Appended(var at, var tagged) when tagged.first().replica().equals(at) -> {
                 switch (tagged.payload()) {
                     case Transaction.Founded _ -> founders.add(at);
-                    case Transaction.Joined(var joiner, _) ->
+                    case Transaction.Joined(var joiner, _, _) ->
                             joins.computeIfAbsent(joiner, _ -> new ArrayList<>()).add(tagged);
                     case Transaction.Changes _,
                             Transaction.Forgotten _,
