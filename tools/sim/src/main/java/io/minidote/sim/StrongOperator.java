@@ -130,6 +130,7 @@ final class StrongOperator {
                         && !awaitsMerge()
                         && !awaitsDonor()
                         && !onlyAwaitsDisk()
+                        && !beginAwaitsDisk()
                         && ++rounds == PATIENCE)
                 || needsRestart(node, members)) {
             node.published().strong().group().ifPresent(group -> run.tell(stuck(group, members)));
@@ -177,6 +178,16 @@ final class StrongOperator {
     private boolean onlyAwaitsDisk() {
         return nodes.stream()
                 .allMatch(node -> answered.contains(node.self()) || node.lacksDiskForState());
+    }
+
+    /// A group begins when all members know it, and so waits for a node that rests after a full
+    /// disk.
+    private boolean beginAwaitsDisk() {
+        return nodes.stream().anyMatch(SimulatedNode::lacksDiskForState)
+                && nodes.stream()
+                        .map(SimulatedNode::published)
+                        .allMatch(view ->
+                                view.strong().group().map(view.clock()::get).orElse(0L) == 0);
     }
 
     /// In a chain a member can't know the data of all others, so it may have no advice.

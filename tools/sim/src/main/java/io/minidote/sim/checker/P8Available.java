@@ -42,7 +42,7 @@ public final class P8Available extends Checker {
         /// When it was asked, or last seen during a hold.
         long since;
 
-        public Waiting(Event.Request request) {
+        Waiting(Event.Request request) {
             this.request = request;
             since = request.micros();
         }
@@ -53,8 +53,8 @@ public final class P8Available extends Checker {
     /// Since when each that has served has done so.
     private final Map<ReplicaId, Long> complete = new HashMap<>();
 
-    /// The replicas that have served since their latest start. The others may first repeat archived
-    /// writes.
+    /// The replicas that have served a client since their latest start. The others may first repeat
+    /// archived writes, and take an operator's commands meanwhile.
     private final Set<ReplicaId> serving = new HashSet<>();
 
     /// Those that the cluster goes on without.
@@ -132,7 +132,7 @@ public final class P8Available extends Checker {
                         check(true, "%s answered", at);
                     }
                 }
-                if (serves(response) && request.kind() != Event.Kind.AGAIN) {
+                if (serves(response) && isAnybodys(request.kind())) {
                     serving.add(at);
                 }
                 if (serves(response) && !forgotten.contains(at)) {
