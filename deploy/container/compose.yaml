@@ -1,11 +1,12 @@
 # Three nodes on one machine, for Redis clients at 127.0.0.1:6381 to 6383 and consoles at 8081 to 8083.
 #
-#     deploy/bin/minidote-certificates --nodes a,b,c deploy/container/secrets
+#     minidote-certificates --nodes a,b,c deploy/container/secrets
 #     mv deploy/container/secrets/ca.key ~
 #     head -c 18 /dev/urandom | base64 | tee deploy/container/secrets/{a,b,c}/password
 #     chown -R 10001 deploy/container/secrets
 #     docker compose --file deploy/container/compose.yaml up --detach
 #
+# minidote-certificates is in bin/ of the archive, and in deploy/bin/ of a checkout.
 # Containerfile shows how to build the image. podman-compose takes the same file.
 
 x-node: &node

@@ -1,10 +1,12 @@
 # Three replicas with stable names and volumes.
 #
-#     deploy/bin/minidote-certificates --nodes minidote-0,minidote-1,minidote-2 secrets minidote
+#     minidote-certificates --nodes minidote-0,minidote-1,minidote-2 secrets minidote
 #     kubectl create secret generic minidote \
 #         $(for n in minidote-{0,1,2}; do echo --from-file=$n.pem=secrets/$n/node.pem --from-file=$n.key=secrets/$n/node.key; done) \
 #         --from-file=secrets/ca.pem --from-literal=password="$(head -c 18 /dev/urandom | base64)"
 #     kubectl apply --filename deploy/kubernetes/minidote.yaml
+#
+# minidote-certificates is in bin/ of the archive, and in deploy/bin/ of a checkout.
 #
 # A change of the pods, such as a new image, takes effect with:
 #

@@ -4,7 +4,7 @@
 # Set image, memory and storage in that file. For three shards:
 #
 #     pods=$(echo minidote-s{1..3}-{0,1,2})
-#     deploy/bin/minidote-certificates --nodes "${pods// /,}" secrets
+#     minidote-certificates --nodes "${pods// /,}" secrets
 #     kubectl create secret generic minidote \
 #         $(for n in $pods; do echo --from-file=$n.pem=secrets/$n/node.pem --from-file=$n.key=secrets/$n/node.key; done) \
 #         --from-file=secrets/ca.pem --from-literal=password="$(head -c 18 /dev/urandom | base64)"
