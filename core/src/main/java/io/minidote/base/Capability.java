@@ -75,6 +75,8 @@ public enum Capability {
     RETURNED_FLOORS(7),
     /// A forgotten replica asks for the progress of its removal, and waits for its end.
     REMOVAL_WAITS(7),
+    /// Short forms of greetings that are nearly the same as earlier ones.
+    REPEATS(7),
     /// Members that dial out only, and have no vote.
     EDGES(7);
 

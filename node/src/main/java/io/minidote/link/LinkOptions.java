@@ -114,7 +114,7 @@ public record LinkOptions(
                 DEFAULT_MAX_PEERS,
                 DEFAULT_MAX_MESSAGE,
                 DEFAULT_QUEUE_BYTES,
-                new Pace(Duration.ofMillis(500), Duration.ofSeconds(3), Duration.ofMinutes(10)),
+                new Pace(Duration.ofMillis(600), Duration.ofSeconds(3), Duration.ofMinutes(10)),
                 Optional.empty());
     }
 

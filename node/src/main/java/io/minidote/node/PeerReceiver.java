@@ -3,6 +3,7 @@ package io.minidote.node;
 import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
@@ -10,7 +11,9 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.codec.PeerCodec;
 import io.minidote.link.Link;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.Priority;
 import io.minidote.link.Standing;
+import io.minidote.link.repeats.RepeatReader;
 import io.minidote.membership.Bans;
 import io.minidote.replica.Input;
 import java.time.Duration;
@@ -21,6 +24,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Puts messages from peers, and changes of their connections, into the mailbox of the loop.
 /// Messages that no data depends on are handled here.
@@ -32,6 +36,8 @@ final class PeerReceiver implements Link.Receiver {
 
     /// By the names of the peers.
     private final Map<String, RepeatedReports> reports = new ConcurrentHashMap<>();
+
+    private final Map<String, RepeatReader> repeats = new ConcurrentHashMap<>();
 
     /// The disconnected peers by name, with the [System#nanoTime] of the disconnection.
     private final Map<String, Long> disconnected = new ConcurrentHashMap<>();
@@ -53,6 +59,7 @@ final class PeerReceiver implements Link.Receiver {
                 "{} is reachable{}",
                 peer,
                 since.map(then -> " again, after " + secondsSince(then)).orElse(""));
+        endRepeats(peer);
         node.loop.tell(new Input.Connected(peer));
         node.subscribers.connected(peer);
     }
@@ -76,6 +83,8 @@ final class PeerReceiver implements Link.Receiver {
             LOG.info("{} has gone", peer);
         }
         reports.remove(peer);
+        repeats.remove(peer);
+        endRepeats(peer);
         node.readiness.disconnected(peer);
         node.loop.tell(new Input.Disconnected(peer));
         node.subscribers.disconnected(peer);
@@ -99,21 +108,61 @@ final class PeerReceiver implements Link.Receiver {
 
     @Override
     public void received(String peer, Bytes message) {
+        var reader = repeats.computeIfAbsent(peer, _ -> new RepeatReader());
+        if (RepeatReader.isRepeat(message)) {
+            var restored = reader.restore(message);
+            if (restored.isEmpty()) {
+                node.link.ifPresent(
+                        it -> it.send(peer, RepeatReader.ASK_FOR_WHOLE, Priority.URGENT));
+            }
+            restored.orElse(List.of()).forEach(each -> receivedWhole(peer, each));
+        } else if (message.equals(RepeatReader.ASK_FOR_WHOLE)) {
+            endRepeats(peer);
+        } else {
+            var envelope = receivedWhole(peer, message);
+            if (envelope != null) {
+                reader.keep(envelope.message(), message);
+            }
+        }
+    }
+
+    /// Returns the content, unless the message is refused.
+    private @Nullable Envelope receivedWhole(String peer, Bytes message) {
         var known = reports.computeIfAbsent(peer, _ -> new RepeatedReports());
         var repeated = known.find(message);
         if (repeated.isPresent()) {
+            beginRepeats(repeated.get().from());
             node.mailbox.offerRepeated(new Input.Received(repeated.get()), message.length());
-            return;
+            return repeated.get();
         }
         switch (PeerCodec.read(message)) {
             case Decoded.Value<Envelope>(var envelope) when envelope.from().name().equals(peer) -> {
+                beginRepeats(envelope.from());
                 known.keep(message, envelope);
                 received(envelope, message.length());
+                return envelope;
             }
             case Decoded.Value<Envelope>(var envelope) ->
                     refuse(peer, "it says that it is from " + envelope.from());
             case Decoded.Malformed<Envelope> nonsense -> refuse(peer, nonsense.toString());
         }
+        return null;
+    }
+
+    /// A member that is heard can ask for a lost base. Another replica of its name may run an
+    /// earlier release.
+    private void beginRepeats(ReplicaId sender) {
+        var writer = node.loop.repeats().orElse(null);
+        if (writer != null
+                && !writer.hasBegun(sender.name())
+                && Capability.REPEATS.isIn(node.view().level())
+                && node.view().membership().remains(sender)) {
+            writer.begin(sender.name());
+        }
+    }
+
+    private void endRepeats(String peer) {
+        node.loop.repeats().ifPresent(writer -> writer.end(peer));
     }
 
     private void received(Envelope envelope, int length) {

@@ -1,6 +1,7 @@
 package io.minidote.runtime;
 
 import io.minidote.link.Link;
+import io.minidote.link.repeats.RepeatWriter;
 import io.minidote.replica.Input;
 import io.minidote.replica.Status;
 import io.minidote.storage.NodeStorage;
@@ -113,6 +114,11 @@ public final class Loop implements Runnable {
 
     public PeerCapacities capacities() {
         return turns.capacities;
+    }
+
+    /// Empty without a link.
+    public Optional<RepeatWriter> repeats() {
+        return turns.sender.repeats;
     }
 
     public OperationLog log() {

@@ -5,7 +5,7 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.codec.PeerCodec;
 import io.minidote.link.Link;
-import io.minidote.link.Priority;
+import io.minidote.link.repeats.RepeatWriter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,19 +18,24 @@ final class PeerSender {
 
     private record Encoded(Envelope envelope, Bytes bytes) {}
 
-    private final Optional<Link> link;
+    final Optional<RepeatWriter> repeats;
 
     /// By the class of the message; messages with data, which may be large, share one entry.
     private final Map<Class<?>, Encoded> latest = new HashMap<>(); // never iterated
 
     PeerSender(Optional<Link> link) {
-        this.link = link;
+        repeats = link.map(RepeatWriter::new);
     }
 
     void send(String peer, Envelope envelope) {
-        if (link.isPresent()) {
-            link.get().send(peer, encode(envelope), Priority.of(envelope.message()));
+        if (repeats.isPresent()) {
+            repeats.get().send(peer, envelope.message(), encode(envelope));
         }
+    }
+
+    /// Must follow the last [#send] of a step.
+    void flush() {
+        repeats.ifPresent(RepeatWriter::flush);
     }
 
     private Bytes encode(Envelope envelope) {

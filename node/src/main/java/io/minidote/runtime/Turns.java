@@ -69,7 +69,7 @@ final class Turns {
 
     final StatusReader statusReader;
     final PeerCapacities capacities;
-    private final PeerSender sender;
+    final PeerSender sender;
     private final MergeRoom mergeRoom = new MergeRoom();
     private final HoldFile holdFile = new HoldFile();
     final MemoryReporter memory;
@@ -425,6 +425,7 @@ final class Turns {
                     perform(action, frames);
                 }
             }
+            sender.flush();
             var appends = !frames.isEmpty() || adopted;
             if (!appends && !node.strong.hasInputs()) {
                 return;

@@ -347,7 +347,7 @@ class ClusterTest extends ClusterScenario {
         }
     }
 
-    private static List<Integer> freePorts(int count) {
+    static List<Integer> freePorts(int count) {
         var sockets = new ArrayList<ServerSocket>();
         try {
             for (var i = 0; i < count; i++) {
@@ -367,7 +367,7 @@ class ClusterTest extends ClusterScenario {
         }
     }
 
-    private static void wipe(Path data) throws IOException {
+    static void wipe(Path data) throws IOException {
         try (var paths = Files.walk(data)) {
             for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
