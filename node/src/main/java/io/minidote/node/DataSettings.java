@@ -83,17 +83,17 @@ interface DataSettings {
                     "memory.total",
                     SettingType.amount(MemoryPlan.LEAST_TOTAL, "the machine's memory"),
                     new Amount.Share(100),
-                    "memory of the whole process, in bytes or as a share of the container or machine; "
-                            + "a server stays below 90 % of it. Shares of the heap refer to half of it, unless -Xmx is set");
+                    "memory of the whole process, in bytes or as a percentage of the container or machine; "
+                            + "a server stays below 90 % of it");
 
     Setting<Amount> MEMORY_MAX =
             new Setting<>(
                     "memory.max",
                     SettingType.amount(MIB),
                     new Amount.Share(50),
-                    "maximum memory of the data, in bytes or as a share of the heap; updates of "
-                            + "clients that would exceed it are refused. The default share applies with -Xmx and to an "
-                            + "embedded node; otherwise the default is 25 to 50 % of memory.total");
+                    "maximum memory of the data; updates of clients that would exceed it are refused. "
+                            + "A percentage refers to half of memory.total, and the default is 25 to 50 % of the whole. "
+                            + "With -Xmx and in an embedded node, a percentage refers to the heap, and the default is 50 %");
 
     Setting<Amount> MEMORY_RESERVE =
             new Setting<>(
@@ -101,5 +101,5 @@ interface DataSettings {
                     SettingType.amount(0),
                     new Amount.Share(10),
                     "additional memory for removals and for updates of other replicas, in bytes or "
-                            + "as a share of the heap");
+                            + "as a percentage like `memory.max`");
 }

@@ -111,7 +111,7 @@ interface LimitSettings {
                     "limit.old-versions",
                     SettingType.amount(KIB),
                     new Amount.Share(25),
-                    "maximum memory, in bytes or as a share of the heap, of replaced values that are kept for "
+                    "maximum memory, in bytes or as a percentage like `memory.max`, of replaced values that are kept for "
                             + "running reads; beyond it, interactive transactions older than a second"
                             + " are ended");
 
@@ -147,8 +147,8 @@ interface LimitSettings {
                     "limit.earlier-view",
                     SettingType.amount(KIB),
                     new Amount.Share(5),
-                    "maximum memory for the data of one earlier moment, in bytes or as a share of the "
-                            + "heap");
+                    "maximum memory for the data of one earlier moment, in bytes or as a percentage "
+                            + "like `memory.max`");
 
     Setting<Integer> LIMIT_EXPIRED =
             Setting.positive(

@@ -11,7 +11,7 @@ interface SearchSettings {
                     SettingType.amount(4 * SettingType.MIB),
                     new Amount.Share(10),
                     "maximum memory for indexing and for the results of searches, "
-                            + "in bytes or as a share like `memory.max`. Merges of vector graphs take as much again, if it is free");
+                            + "in bytes or as a percentage like `memory.max`. Merges of vector graphs take as much again, if it is free");
 
     Setting<Duration> SEARCH_TIMEOUT =
             new Setting<>(

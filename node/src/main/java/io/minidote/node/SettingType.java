@@ -195,10 +195,10 @@ record SettingType<T>(String right, Function<String, T> parse, Function<T, Strin
         return amount(least, "the JVM's heap");
     }
 
-    /// @param whole the memory that a share refers to
+    /// @param whole the memory that a percentage refers to
     static SettingType<Amount> amount(long least, String whole) {
         return new SettingType<>(
-                "bytes, such as 2 GiB, from %s on, or a share of %s, such as 50 %%"
+                "bytes, such as 2 GiB, from %s on, or a percentage of %s, such as 50 %%"
                         .formatted(printBytes(least), whole),
                 text -> {
                     var share = SHARE.matcher(text);
