@@ -70,19 +70,30 @@ public record Report(
             for (var figure : row.figures()) {
                 for (var round = 0; round < figure.rounds().size(); round++) {
                     text.append(
-                            "%s,\"%s\",%s,%s,%s,%d,%s\n"
+                            "%s,%s,%s,%s,%s,%d,%s\n"
                                     .formatted(
-                                            row.measurement(),
-                                            row.quantity().work(),
-                                            row.quantity().unit(),
+                                            field(row.measurement()),
+                                            quoted(row.quantity().work()),
+                                            field(row.quantity().unit()),
                                             row.quantity().at(),
-                                            figure.system(),
+                                            field(figure.system()),
                                             round + 1,
                                             figure.rounds().get(round)));
                 }
             }
         }
         return text.toString();
+    }
+
+    /// A field of CSV, in quotation marks if RFC 4180 requires them.
+    private static String field(String text) {
+        return text.chars().anyMatch(letter -> ",\"\r\n".indexOf(letter) >= 0)
+                ? quoted(text)
+                : text;
+    }
+
+    private static String quoted(String text) {
+        return '"' + text.replace("\"", "\"\"") + '"';
     }
 
     private List<List<String>> lines() {

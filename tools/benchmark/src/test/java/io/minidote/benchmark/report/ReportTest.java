@@ -71,6 +71,21 @@ class ReportTest {
     }
 
     @Test
+    void csvEscapesQuotationMarksAndCommasInEveryText() {
+        var row =
+                new Row(
+                        "texts, typed",
+                        new Quantity("JSON.MERGE {\"a\":1,\"b\":2}", "µs, each", Map.of()),
+                        List.of(new Figure("Redis \"8\"", List.of(1.5))));
+
+        assertThat(new Report(List.of(), Map.of(), List.of(row), Map.of()).csv())
+                .endsWith(
+                        """
+                        "texts, typed","JSON.MERGE {""a"":1,""b"":2}","µs, each",0.0,"Redis ""8""\",1,1.5
+                        """);
+    }
+
+    @Test
     void chartHasACurveForEachWithItsName() throws Exception {
         var chart =
                 new Chart(
