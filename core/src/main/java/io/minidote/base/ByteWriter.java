@@ -332,14 +332,18 @@ public class ByteWriter {
 
     /// A part of `value`, without its length.
     public void writeRaw(Bytes value, int from, int to) {
+        writeRaw(value.array(), from, to);
+    }
+
+    void writeRaw(byte[] value, int from, int to) {
         if (drain != null && to - from > LARGE) {
             drain();
-            drain.accept(value.asBuffer().slice(from, to - from));
+            drain.accept(ByteBuffer.wrap(value).slice(from, to - from).asReadOnlyBuffer());
             drained += to - from;
             return;
         }
         room(to - from);
-        value.copyTo(from, to, buffer, length);
+        System.arraycopy(value, from, buffer, length, to - from);
         length += to - from;
     }
 

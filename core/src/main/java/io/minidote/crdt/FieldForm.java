@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.clock.CausalReader;
@@ -96,6 +97,20 @@ record FieldForm(Predicate<DataType<?, ?, ?>> may)
         return field.type() != StringValue.TYPE || in.skip(0)
                 ? read(field, in)
                 : new StringValue(base.readPlain(in, CausalReader::readBytes), Edits.NONE);
+    }
+
+    /// Removes the type from the beginning of an entry's value, and tells whether it is `string`.
+    static boolean skipType(ByteRange value) {
+        return value.takeVarint() == DataTypes.number(StringValue.TYPE);
+    }
+
+    /// Reduces the rest of a string's entry to its bytes.
+    ///
+    /// @return false if the string is large or not plain, so that it must be decoded
+    static boolean skipToPlain(ByteRange value) {
+        return value.length() > 0
+                && EntryBase.skipStamp(value)
+                && value.takeVarint() == value.length();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
@@ -419,6 +420,36 @@ record Fields(
     <S extends Crdt<S, O, E>, O, E> void forEach(
             DataType<S, O, E> type, BiConsumer<Bytes, S> action) {
         objects.forEachLiving(shown(type, action));
+    }
+
+    /// See [RecursiveResetMap#forEachString].
+    void forEachString(
+            BiConsumer<ByteRange, ByteRange> action, BiConsumer<ByteRange, StringValue> edited) {
+        var name = new ByteRange();
+        var value = new ByteRange();
+        var decoded =
+                shown(
+                        StringValue.TYPE,
+                        (_, string) -> {
+                            if (string.edits().isEmpty()) {
+                                action.accept(name, value.show(string.value()));
+                            } else {
+                                edited.accept(name, string);
+                            }
+                        });
+        var hides = dues.hides();
+        objects.living()
+                .forEachByName(entry -> {
+                    if (!FieldForm.skipType(value.showValue(entry))) {
+                        return;
+                    }
+                    name.showName(entry);
+                    if (!hides && FieldForm.skipToPlain(value)) {
+                        action.accept(name, value);
+                    } else {
+                        objects.decode(entry, decoded);
+                    }
+                });
     }
 
     /// Looks at `count` fields of any type, from a place on: see

@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
@@ -14,6 +15,9 @@ import io.minidote.crdt.dots.Sums;
 import io.minidote.crdt.dots.TotalsFold;
 import io.minidote.crdt.entries.EntryBase;
 import io.minidote.crdt.entries.EntryForm;
+import io.minidote.crdt.entries.EntryMap;
+import java.util.function.BiConsumer;
+import java.util.function.ObjDoubleConsumer;
 import org.jspecify.annotations.Nullable;
 
 /// The entry of one member of a [ScoredSet].
@@ -46,6 +50,27 @@ record MemberScore(Adjusted<Given> adjusted, double shown) implements Weighed {
     MemberScore foldTotals(TotalsFold fold) {
         var folded = adjusted.foldTotals(fold);
         return folded == adjusted ? this : of(folded);
+    }
+
+    /// See [ScoredSet#forEachByMember].
+    static void forEach(EntryMap<Bytes, MemberScore> all, ObjDoubleConsumer<ByteRange> action) {
+        var member = new ByteRange();
+        var value = new ByteRange();
+        BiConsumer<Bytes, MemberScore> decoded =
+                (_, score) -> {
+                    if (score.exists()) {
+                        action.accept(member, score.shown + 0.0);
+                    }
+                };
+        all.living()
+                .forEachByName(entry -> {
+                    member.showName(entry);
+                    if (EntryBase.skipStamp(value.showValue(entry))) {
+                        action.accept(member, Double.longBitsToDouble(value.lastLong()));
+                    } else {
+                        all.decode(entry, decoded);
+                    }
+                });
     }
 
     boolean exists() {

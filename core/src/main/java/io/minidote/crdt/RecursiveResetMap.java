@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
 import io.minidote.base.LazyList;
@@ -280,6 +281,16 @@ public record RecursiveResetMap(Fields fields)
     public <S extends Crdt<S, O, E>, O, E> void forEach(
             DataType<S, O, E> type, BiConsumer<Bytes, S> action) {
         fields.forEach(type, action);
+    }
+
+    /// Shows the names and bytes of the strings in ascending order, without an object for a plain
+    /// one. A range is valid until the action returns.
+    ///
+    /// @param edited gets the strings with edits instead, because their bytes may take long to
+    ///   build
+    public void forEachString(
+            BiConsumer<ByteRange, ByteRange> action, BiConsumer<ByteRange, StringValue> edited) {
+        fields.forEachString(action, edited);
     }
 
     /// Passes those of the next `count` fields that have one type to `action`, from a place on: see

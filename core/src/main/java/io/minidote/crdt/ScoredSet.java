@@ -1,5 +1,6 @@
 package io.minidote.crdt;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
@@ -39,6 +40,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjDoubleConsumer;
 import java.util.function.Predicate;
 
 /// A set of members ordered by their scores, in which an add wins over a concurrent remove.
@@ -255,6 +257,12 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
 
     ByteTree ranks() {
         return ranks;
+    }
+
+    /// Shows the members in the order of their bytes, each with its score. A range is valid until
+    /// the action returns.
+    public void forEachByMember(ObjDoubleConsumer<ByteRange> action) {
+        MemberScore.forEach(members, action);
     }
 
     public Ranking ranking() {

@@ -1,5 +1,6 @@
 package io.minidote.crdt.entries;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -28,6 +29,18 @@ public record EntryBase(long counter, long time) {
         out.writeReplica(plain.replica());
         out.writeSigned(plain.counter() - counter);
         out.writeSigned(plain.value().packed() - time);
+    }
+
+    /// Removes such a dot and time from the beginning of a value.
+    ///
+    /// @return false if the value begins with 0, as one that is not plain does
+    public static boolean skipStamp(ByteRange value) {
+        if (value.takeVarint() == 0) {
+            return false;
+        }
+        value.takeVarint();
+        value.takeVarint();
+        return true;
     }
 
     /// Reads such a dot and time, and the value behind them.

@@ -1,5 +1,6 @@
 package io.minidote.crdt.entries;
 
+import io.minidote.base.ByteRange;
 import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
@@ -73,6 +74,12 @@ public final class Members implements Weighed {
     /// Shows members from a place on: see `PersistentMap.walk`.
     public long walk(long place, int count, Consumer<Bytes> action) {
         return entries.walk(place, count, entry -> action.accept(entry.name()));
+    }
+
+    /// Shows the members in ascending order. A range is valid until the action returns.
+    public void forEachSorted(Consumer<ByteRange> action) {
+        var member = new ByteRange();
+        names().forEachByName(entry -> action.accept(member.showName(entry)));
     }
 
     /// A sorted copy.

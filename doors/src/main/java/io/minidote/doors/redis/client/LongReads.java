@@ -79,6 +79,7 @@ public final class LongReads {
             case Answer.Many(var answers) -> areLong(answers);
             case Answer.Distinct(var answers) -> areLong(answers);
             case Answer.Each<?> each -> each.things().size() > MANY;
+            case Answer.Encoded encoded -> encoded.count() > MANY;
             case Answer.Tuples(var tuples) -> tuples.size() > MANY;
             case Answer.Pairs(var pairs) -> isLong(pairs);
             case Answer.Named(var pairs) -> isLong(pairs);

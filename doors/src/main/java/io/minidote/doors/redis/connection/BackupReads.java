@@ -336,8 +336,7 @@ public final class BackupReads {
                 rest = size;
                 return Iterators.map(Portion.of(items, 0, largest), this::write);
             }
-            var values = items.stream().<Payload.Item<?, ?, ?>>map(item -> value(item)).toList();
-            var payload = Payload.write(values);
+            var payload = Payload.writeValues(items, _ -> {});
             exported +=
                     size > LARGEST_RECORD
                             ? size
@@ -368,12 +367,6 @@ public final class BackupReads {
         private <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(DataType<S, O, E> type) {
             return new Payload.Item<>(
                     type, views.get().read(StarterData.ofBackup(bucket, key).object(type)));
-        }
-
-        /// An object with only the value if operations can create it; otherwise the whole object.
-        private static <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> value(
-                Payload.Item<S, O, E> item) {
-            return item.anew().orElse(item);
         }
     }
 }

@@ -63,13 +63,16 @@ public final class Dumps {
     private static Answer dump(ReadContext context, Request request) {
         var items = new ArrayList<Payload.Item<?, ?, ?>>();
         for (var type : context.types(request.bucket(), request.word(1))) {
-            var item = item(context, new Key<>(request.bucket(), request.word(1), type)).anew();
-            if (item.isEmpty()) {
-                return Copies.notCopied(type, request.word(1));
-            }
-            items.add(item.get());
+            items.add(item(context, new Key<>(request.bucket(), request.word(1), type)));
         }
-        return items.isEmpty() ? Answer.NIL : new Answer.Bulk(Payload.write(items));
+        if (items.isEmpty()) {
+            return Answer.NIL;
+        }
+        var uncopied = new ArrayList<Payload.Item<?, ?, ?>>();
+        var payload = Payload.writeValues(items, uncopied::add);
+        return uncopied.isEmpty()
+                ? new Answer.Bulk(payload)
+                : Copies.notCopied(uncopied.getFirst().type(), request.word(1));
     }
 
     private static <S extends Crdt<S, O, E>, O, E> Payload.Item<S, O, E> item(

@@ -23,6 +23,7 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.Lifetimes.Life;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.protocol.BulkStrings;
 import io.minidote.doors.redis.types.HashKeys;
 import io.minidote.doors.redis.types.RedisType;
 import io.minidote.replica.Writing;
@@ -30,7 +31,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /// Commands on hashes: objects of the type `map_rr`, of which they see the fields with strings.
@@ -118,9 +118,7 @@ public final class Hashes {
                             Manner.READS,
                             Keys.ONE,
                             "Returns all fields.",
-                            KIND.looking((hash, _) ->
-                                    new Answer.Many(
-                                            each(hash, (name, _) -> new Answer.Bulk(name)))),
+                            (context, request) -> KIND.look(context, request, Hashes::names),
                             ReadWork.WHOLE),
                     HASH.read(
                             "hvals key",
@@ -162,13 +160,9 @@ public final class Hashes {
         return hash.get(field(name));
     }
 
-    /// Something of each field, in the order of their names.
-    private static <T> List<T> each(
-            RecursiveResetMap hash, BiFunction<Bytes, StringValue, T> shown) {
+    /// Precedes a read of all fields.
+    private static void charge(RecursiveResetMap hash) {
         Charges.report(Price.LIST, 2L * hash.strings(), hash.bytes());
-        var all = new ArrayList<T>(hash.strings());
-        hash.forEach(StringValue.TYPE, (name, string) -> all.add(shown.apply(name, string)));
-        return all;
     }
 
     /// Only an edited string may take long to build.
@@ -188,13 +182,35 @@ public final class Hashes {
         return new Answer.Many(values);
     }
 
+    private static BulkStrings replyFor(RecursiveResetMap hash) {
+        charge(hash);
+        return new BulkStrings(hash.bytes() + Long.BYTES * (hash.strings() + 1L));
+    }
+
     private static Answer pairs(RecursiveResetMap hash) {
-        return new Answer.Pairs(
-                each(hash, (name, string) -> Map.entry(new Answer.Bulk(name), value(string))));
+        var all = replyFor(hash);
+        hash.forEachString(
+                (name, value) -> {
+                    all.add(name);
+                    all.add(value);
+                },
+                (name, edited) -> {
+                    all.add(name);
+                    all.add(value(edited));
+                });
+        return all.build(Answer.Shape.MAP);
+    }
+
+    private static Answer names(RecursiveResetMap hash) {
+        var all = replyFor(hash);
+        hash.forEachString((name, _) -> all.add(name), (name, _) -> all.add(name));
+        return all.build(Answer.Shape.ARRAY);
     }
 
     private static Answer values(RecursiveResetMap hash) {
-        return new Answer.Many(each(hash, (_, string) -> value(string)));
+        var all = replyFor(hash);
+        hash.forEachString((_, value) -> all.add(value), (_, edited) -> all.add(value(edited)));
+        return all.build(Answer.Shape.ARRAY);
     }
 
     /// Sets a field and keeps its expiry.
@@ -388,7 +404,7 @@ public final class Hashes {
     private static List<List<Answer>> chosen(RecursiveResetMap hash, Request request, long count) {
         var wanted = Math.abs(count);
         if (wanted > hash.strings() / 2) {
-            var all = each(hash, Hashes::pair);
+            var all = all(hash);
             return RandomSelection.taken(
                     RandomSelection.of(request.chance(), all.size(), count), all::get);
         }
@@ -402,6 +418,13 @@ public final class Hashes {
             }
         }
         return chosen;
+    }
+
+    private static List<List<Answer>> all(RecursiveResetMap hash) {
+        charge(hash);
+        var all = new ArrayList<List<Answer>>(hash.strings());
+        hash.forEach(StringValue.TYPE, (name, string) -> all.add(pair(name, string)));
+        return all;
     }
 
     private static List<Answer> pair(Bytes name, StringValue string) {

@@ -16,6 +16,7 @@ import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.pieces.CopyState;
 import io.minidote.crdt.pieces.Description;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.heap.Charges;
@@ -23,6 +24,7 @@ import io.minidote.execution.Draft;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// The content of a key as bytes for a client: a checksum, the version, and each object in its
 /// usual encoding. Each object is created anew from its value, so equal values give equal bytes at
@@ -85,18 +87,54 @@ public final class Payload {
             type.writeState(state, out);
         }
 
+        /// Writes the object that [#anew] gives; if there is none, this one, and returns false.
+        private boolean writeValue(CausalWriter out) {
+            out.writeVarint(number());
+            if (CopyState.write(state, new Dot(MAKER, 1), out)) {
+                return true;
+            }
+            var made = anew();
+            type.writeState(made.orElse(this).state, out);
+            return made.isPresent();
+        }
+
         private int number() {
             return DataTypes.number(type);
         }
     }
 
+    /// The payload of whole objects, with their metadata.
+    ///
     /// @param items in the order of [DataTypes]
     public static Bytes write(List<Item<?, ?, ?>> items) {
+        var out = begin(items);
+        items.forEach(item -> item.write(out));
+        return seal(out);
+    }
+
+    /// The payload of [new objects][Item#anew] with the same values.
+    ///
+    /// @param items existing objects in the order of [DataTypes]
+    /// @param whole gets each item that no operations can create. It is written with its metadata
+    public static Bytes writeValues(List<Item<?, ?, ?>> items, Consumer<Item<?, ?, ?>> whole) {
+        var out = begin(items);
+        for (var item : items) {
+            if (!item.writeValue(out)) {
+                whole.accept(item);
+            }
+        }
+        return seal(out);
+    }
+
+    private static CausalWriter begin(List<Item<?, ?, ?>> items) {
         var out = new CausalWriter();
         out.writeInt(0); // replaced by the checksum
         out.writeByte(VERSION);
         out.writeVarint(items.size());
-        items.forEach(item -> item.write(out));
+        return out;
+    }
+
+    private static Bytes seal(CausalWriter out) {
         var sealed = out.toArray();
         Seal.put(sealed);
         return Bytes.owning(sealed);

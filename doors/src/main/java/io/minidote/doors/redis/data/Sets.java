@@ -18,10 +18,10 @@ import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.data.SetAlgebra.Rule;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.protocol.BulkStrings;
 import io.minidote.doors.redis.types.RedisType;
 import io.minidote.doors.redis.types.SetKeys;
 import io.minidote.replica.Writing;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -213,9 +213,9 @@ public final class Sets {
 
     private static Answer sorted(AddWinsSet set) {
         Charges.report(Price.LIST, set.size(), set.weight());
-        var all = new ArrayList<Answer>(set.size());
-        set.members().names().forEachByName(entry -> all.add(new Answer.Bulk(entry.name())));
-        return new Answer.Distinct(all);
+        var all = new BulkStrings(set.members().names().bytes());
+        set.members().forEachSorted(all::add);
+        return all.build(Answer.Shape.SET);
     }
 
     private static List<Bytes> taken(int[] picked, AddWinsSet set) {

@@ -113,6 +113,24 @@ public sealed interface Answer {
         }
     }
 
+    /// The form of a collection in RESP3. In RESP2 each is an array.
+    enum Shape {
+        ARRAY,
+        SET,
+        /// Each name is followed by its value.
+        MAP
+    }
+
+    /// A collection whose parts may hold many elements each: see [BulkStrings].
+    ///
+    /// @param count the number of all elements
+    record Encoded(Shape shape, int count, List<Answer> parts) implements Answer {
+        public Encoded {
+            Charges.element();
+            parts = List.copyOf(parts);
+        }
+    }
+
     /// An answer without a question: a push in RESP3, an array in RESP2.
     record Push(List<Answer> answers) implements Answer {
         public Push {

@@ -106,6 +106,14 @@ public final class RespWriter {
                 out.addHeader('*', each.things().size());
                 writeEach(each, protocol);
             }
+            case Answer.Encoded(var shape, var count, var parts) -> {
+                switch (shape) {
+                    case ARRAY -> out.addHeader('*', count);
+                    case SET -> out.addHeader(protocol == RESP3 ? '~' : '*', count);
+                    case MAP -> writePairs(count / 2, protocol);
+                }
+                writeAll(parts, protocol);
+            }
             case Answer.Push(var answers) -> {
                 out.addHeader(protocol == RESP3 ? '>' : '*', answers.size());
                 writeAll(answers, protocol);
