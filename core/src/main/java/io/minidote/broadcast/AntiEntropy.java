@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /// Anti-entropy: sends each peer what it lacks, and requests what this replica lacks.
 ///
@@ -26,6 +28,8 @@ import java.util.function.Supplier;
 /// unacknowledged bytes. Catching up and steady state are the same code. *Pull*: transactions of an
 /// origin that does not send them itself are requested from one peer that has them, so updates also
 /// travel through third replicas; see [Puller].
+///
+/// A hub also pushes the origins of which it is the carrier; see [EdgeRoutes].
 ///
 /// No timeout repeats a transaction. It is sent again after a disconnection, or if the peer
 /// requests it after [Transit] has shown that the first copy is not on its way.
@@ -78,10 +82,11 @@ public final class AntiEntropy {
     private final Map<ReplicaId, PeerExchange> peers = new TreeMap<>();
 
     /// The feeds of all peers. Each turn passes over them, and must allocate nothing for an idle
-    /// one.
-    private List<PeerFeed> feeds = List.of();
+    /// one. Null after a change, until [#feeds()] lists them again.
+    private @Nullable List<PeerFeed> feeds;
 
     private final SiteRoutes routes;
+    private final EdgeRoutes edges;
     private final Detours detours;
     private final Tails tails = new Tails();
     private boolean savesMemory;
@@ -111,6 +116,7 @@ public final class AntiEntropy {
         this.transit = transit;
         this.out = out;
         routes = new SiteRoutes(self, limits, peers, transit, waits);
+        edges = routes.edges();
         puller = new Puller(self, peers, routes, transit, waits, out);
         var silence = Durations.times(limits.helloEvery(), SiteRoutes.SILENT_AFTER);
         detours = new Detours(peers, routes, silence);
@@ -190,7 +196,7 @@ public final class AntiEntropy {
             peers.values().forEach(peer -> peer.feeds.remove(replica));
             tails.dropUpTo(replica, Long.MAX_VALUE);
         }
-        listFeeds();
+        feeds = null;
         puller.cancel(replica);
     }
 
@@ -204,9 +210,9 @@ public final class AntiEntropy {
     }
 
     /// The replicas that a peer hears, by its latest report.
-    public Set<ReplicaId> heardBy(ReplicaId replica) {
+    public SortedSet<ReplicaId> heardBy(ReplicaId replica) {
         var peer = peers.get(replica);
-        return peer == null ? Collections.emptySet() : peer.hears;
+        return peer == null ? Collections.emptySortedSet() : peer.hears;
     }
 
     /// Whether a peer chooses its sources.
@@ -228,9 +234,27 @@ public final class AntiEntropy {
                 && peer.reported.filter(at -> at.plus(within).isAfter(now)).isPresent();
     }
 
+    /// Counts the latest report of a connected peer as if it had arrived again.
+    ///
+    /// @return false if there is none
+    public boolean repeatReport(ReplicaId replica) {
+        var peer = peers.get(replica);
+        if (peer == null || !peer.connected || peer.reported.isEmpty()) {
+            return false;
+        }
+        peer.reported = Optional.of(now);
+        transit.heard(replica.name());
+        return true;
+    }
+
     public void disconnected(String name) {
-        for (var peer : peers.values()) {
-            if (peer.id.name().equals(name)) {
+        for (var peer : List.copyOf(peers.values())) {
+            if (peer.id.name().equals(name) && edges.serves(peer.id)) {
+                dropEdge(peer.id);
+            } else if (peer.id.name().equals(name)) {
+                if (peer.feeds.values().removeIf(feed -> !feed.isSubscribed())) {
+                    feeds = null;
+                }
                 peer.connected = false;
                 peer.taken = VectorClock.EMPTY;
                 peer.answers.clear();
@@ -244,6 +268,16 @@ public final class AntiEntropy {
                 puller.cancel(peer.id);
             }
         }
+    }
+
+    /// A hub keeps nothing for an absent edge, so its writes pass over none.
+    private void dropEdge(ReplicaId edge) {
+        peers.remove(edge);
+        feeds = null;
+        puller.removed();
+        puller.cancel(edge);
+        sentBounds.remove(edge);
+        tails.origins().forEach(this::dropAcknowledged);
     }
 
     /// The link has lost a backlog for this peer, except perhaps a begun message.
@@ -283,7 +317,9 @@ public final class AntiEntropy {
     /// A transaction of another origin was taken in. It is forwarded before it is delivered:
     /// otherwise two entries would wait for each other at each dependency between their origins.
     public void taken(Frame frame) {
-        if (routes.arrived(frame) || needed(frame.first().replica()) < frame.last()) {
+        if (routes.arrived(frame)
+                || edges.hasCarriers()
+                || needed(frame.first().replica()) < frame.last()) {
             keep(OwnFrame.of(frame));
         }
     }
@@ -295,7 +331,31 @@ public final class AntiEntropy {
 
     /// These events are on disk.
     public void published(VectorClock clock) {
+        var before = logged;
         logged = clock;
+        if (before != clock && edges.hasCarriers()) {
+            var news = before.lacking(clock);
+            peers.values().forEach(peer -> carry(peer, news));
+            news.forEach((origin, _) -> dropAcknowledged(origin));
+        }
+    }
+
+    /// Opens or extends the feeds for the logged events that this hub passes on to a peer.
+    private void carry(PeerExchange peer, VectorClock events) {
+        if (!peer.connected || peer.clock.isEmpty()) {
+            return;
+        }
+        events.forEach((origin, counter) -> {
+            var last = edges.carried(peer, origin, counter);
+            if (last > peer.has(origin)) {
+                var feed = peer.feeds.get(origin);
+                if (feed == null) {
+                    open(peer, origin).limit = last;
+                } else {
+                    feed.limit = Math.max(feed.limit, last);
+                }
+            }
+        });
     }
 
     /// While this is on, only one message of transactions stays in memory after a push.
@@ -334,7 +394,7 @@ public final class AntiEntropy {
 
     /// Sends to each peer as many transactions as its windows allow.
     public void pump() {
-        feeds.forEach(this::pump);
+        feeds().forEach(this::pump);
         if (savesMemory) {
             tails.trim(limits.messageBytes());
         }
@@ -375,7 +435,14 @@ public final class AntiEntropy {
             subscribe(peer, Collections.singleton(self));
         }
         peer.hasRoutes = routing.isPresent();
+        if (edges.hasCarriers()) {
+            carry(peer, peer.clock.get().lacking(logged));
+        }
         peer.feeds.values().forEach(feed -> acknowledge(feed, first));
+        if (peer.feeds.values().removeIf(feed -> feed.acknowledged >= feed.limit)) {
+            feeds = null;
+            tails.origins().forEach(this::dropAcknowledged);
+        }
     }
 
     /// Another message than a report shows events on the disk of a peer with routes. That proves no
@@ -390,26 +457,34 @@ public final class AntiEntropy {
 
     private void follow(PeerExchange peer, Routing routing) {
         peer.routing = routing;
-        subscribe(peer, routing.wanted());
+        subscribe(peer, edges.allowed(peer.id, routing.wanted()));
         tails.origins().forEach(this::dropAcknowledged);
         routes.reviewSoon();
     }
 
     private void subscribe(PeerExchange peer, Set<ReplicaId> origins) {
-        peer.feeds.keySet().retainAll(origins);
+        peer.feeds.values().removeIf(it -> it.isSubscribed() && !origins.contains(it.origin));
         for (var origin : origins) {
-            if (!peer.feeds.containsKey(origin)) {
-                var feed = new PeerFeed(peer, origin, limits.windowBytes());
-                feed.acknowledge(peer.has(origin));
-                rewind(feed);
-                peer.feeds.put(origin, feed);
-            }
+            var feed = peer.feeds.get(origin);
+            (feed == null ? open(peer, origin) : feed).limit = PeerFeed.SUBSCRIBED;
         }
-        listFeeds();
+        feeds = null;
     }
 
-    private void listFeeds() {
-        feeds = peers.values().stream().flatMap(peer -> peer.feeds.values().stream()).toList();
+    private PeerFeed open(PeerExchange peer, ReplicaId origin) {
+        var feed = new PeerFeed(peer, origin, limits.windowBytes());
+        feed.acknowledge(peer.has(origin));
+        rewind(feed);
+        peer.feeds.put(origin, feed);
+        feeds = null;
+        return feed;
+    }
+
+    private List<PeerFeed> feeds() {
+        if (feeds == null) {
+            feeds = peers.values().stream().flatMap(peer -> peer.feeds.values().stream()).toList();
+        }
+        return feeds;
     }
 
     private void acknowledge(PeerFeed feed, boolean isFirst) {
@@ -434,7 +509,10 @@ public final class AntiEntropy {
             return;
         }
         var feed = peer.feeds.get(pull.origin());
-        if (feed != null && peer.clock.isPresent() && pull.from() > feed.acknowledged) {
+        if (feed != null
+                && peer.clock.isPresent()
+                && pull.from() > feed.acknowledged
+                && pull.from() <= feed.limit) {
             pushFrom(feed, pull.from());
         } else if (transit.maySend(from.name())
                 && !isOnItsWay(peer, pull)
@@ -506,8 +584,9 @@ public final class AntiEntropy {
         } else if (feed == null) {
             sendAnswer(peer, fetch.origin(), frames);
         } else if (peer.connected && fetch.from() == feed.sent + 1 && !frames.isEmpty()) {
-            frames.forEach(frame -> feed.add(frame, transit.mark(), now));
-            sendAll(feed, frames, false);
+            var due = frames.stream().takeWhile(frame -> frame.last() <= feed.limit).toList();
+            due.forEach(frame -> feed.add(frame, transit.mark(), now));
+            sendAll(feed, due, false);
             pump(feed);
         }
     }
@@ -522,13 +601,14 @@ public final class AntiEntropy {
         if (fresh) {
             transit.arrived(from.name());
             detours.arrived(from, origin, now);
+            edges.arrived(from, origin, taken.get(origin));
         }
         puller.received(from, origin, end, fresh, taken);
     }
 
     /// True if every peer that can be reached has what it is owed, and nothing is requested.
     public boolean isIdle() {
-        return puller.isIdle() && routes.isIdle() && feeds.stream().allMatch(this::isCaughtUp);
+        return puller.isIdle() && routes.isIdle() && feeds().stream().allMatch(this::isCaughtUp);
     }
 
     private boolean isCaughtUp(PeerFeed feed) {
@@ -547,7 +627,7 @@ public final class AntiEntropy {
     public void tick(Instant now, VectorClock taken, boolean pulls) {
         this.now = now;
         routes.tick(now);
-        for (var feed : feeds) {
+        for (var feed : feeds()) {
             var peer = feed.peer;
             if (peer.connected
                     && feed.sent > feed.acknowledged
@@ -598,19 +678,21 @@ public final class AntiEntropy {
     }
 
     private boolean hasMore(PeerFeed feed) {
-        return feed.sent < available(feed.origin) || tails.get(feed.origin, feed.sent + 1) != null;
+        return feed.sent < feed.limit
+                && (feed.sent < available(feed.origin)
+                        || tails.get(feed.origin, feed.sent + 1) != null);
     }
 
     private void sendAll(PeerFeed feed, Collection<Frame> frames, boolean brief) {
         var origin = feed.origin;
+        var isForwarded = feed.isSubscribed() && !origin.equals(self);
         for (var portion : portions(frames)) {
             sentBounds.gave(feed.peer.id, origin, portion.getLast().last());
             out.send(
                     feed.peer.id.name(),
                     brief
                             ? new PeerMessage.Brief(origin, portion)
-                            : new PeerMessage.Updates(
-                                    origin, portion, false, !origin.equals(self)));
+                            : new PeerMessage.Updates(origin, portion, false, isForwarded));
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.TreeMap;
 
 /// The state of [AntiEntropy] for one peer.
@@ -30,7 +31,7 @@ final class PeerExchange {
     VectorClock taken = VectorClock.EMPTY;
 
     /// The replicas that it hears, by its latest report.
-    Set<ReplicaId> hears = Collections.emptySet();
+    SortedSet<ReplicaId> hears = Collections.emptySortedSet();
 
     /// Arrival of its latest report.
     Optional<Instant> reported = Optional.empty();

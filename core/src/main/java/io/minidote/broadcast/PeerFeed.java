@@ -12,8 +12,15 @@ final class PeerFeed {
     /// @param mark see [Transit#mark]
     record Sent(long last, int bytes, long mark) {}
 
+    /// The [#limit] of a feed that the peer has asked for.
+    static final long SUBSCRIBED = Long.MAX_VALUE;
+
     final PeerExchange peer;
     final ReplicaId origin;
+
+    /// The last event to send. A carrier opens a feed only while the peer lacks logged events, and
+    /// closes it when they are acknowledged. So an idle edge has no feed for each origin.
+    long limit = SUBSCRIBED;
 
     /// The last event that was sent, and the last that the peer has acknowledged.
     long sent;
@@ -40,6 +47,10 @@ final class PeerFeed {
         this.peer = peer;
         this.origin = origin;
         this.window = window;
+    }
+
+    boolean isSubscribed() {
+        return limit == SUBSCRIBED;
     }
 
     void add(Frame frame, long mark, Instant now) {

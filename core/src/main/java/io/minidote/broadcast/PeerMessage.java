@@ -146,7 +146,7 @@ public sealed interface PeerMessage {
         }
     }
 
-    /// A message of format level 6.
+    /// A message about routes and reports, from format level 6 on.
     sealed interface OfRoutes extends PeerMessage {}
 
     /// Replaces [Delivered], [Contacts] and most greetings between members with sites. It has only
@@ -206,6 +206,22 @@ public sealed interface PeerMessage {
             reports = Collections.unmodifiableNavigableMap(new TreeMap<>(reports));
         }
     }
+
+    /// The reports of edges that have changed at a hub since the receiver's latest
+    /// [HasEdgeReports]. Format level 7.
+    ///
+    /// @param isWhole whether these are all that the sender has
+    /// @param number that of the latest change
+    record EdgeReports(
+            boolean isWhole, long number, NavigableMap<ReplicaId, Stability.Report> reports)
+            implements OfRoutes {
+        public EdgeReports {
+            reports = Collections.unmodifiableNavigableMap(new TreeMap<>(reports));
+        }
+    }
+
+    /// Confirms the [EdgeReports] up to a number; 0 requests all. Format level 7.
+    record HasEdgeReports(long number) implements OfRoutes {}
 
     /// Requests a [Capacity].
     record AskForCapacity() implements OfRoutes {}

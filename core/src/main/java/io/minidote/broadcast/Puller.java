@@ -139,6 +139,14 @@ public final class Puller {
                 request(from, origin, taken);
             }
         }
+        for (var origin : lacks.keySet()) {
+            if (from.equals(routes.edges().carrier(origin))
+                    && !origin.equals(from)
+                    && has(from, origin, taken)
+                    && !waits.test(origin)) {
+                request(from, origin, taken);
+            }
+        }
         pulling.forEach((origin, pull) -> {
             if (pull.from().equals(from)
                     && !pull.isAnswered()
@@ -217,7 +225,7 @@ public final class Puller {
     }
 
     private boolean feeds(ReplicaId peer, ReplicaId origin) {
-        return routes.routingFor(peer).wanted().contains(origin);
+        return routes.feeds(peer, origin);
     }
 
     /// Requests the missing transactions of `origin` from another peer at once.

@@ -41,6 +41,9 @@ public final class ReportChannel {
 
     private Routing routing = Routing.NONE;
 
+    /// Whether the peer has sent a greeting with changes since the latest confirmation.
+    private boolean owesConfirmation;
+
     /// @param random keeps the numbers apart from those of earlier channels
     public ReportChannel(ReplicaId peer, int random) {
         this.peer = peer;
@@ -58,6 +61,17 @@ public final class ReportChannel {
 
     public boolean hasBase() {
         return sent.containsKey(base);
+    }
+
+    /// Whether the peer has confirmed this content, and waits for no confirmation itself. The time
+    /// does not count.
+    public boolean isSettled(ReportState state, Routing routing) {
+        var confirmed = sent.get(base);
+        return confirmed != null
+                && !owesConfirmation
+                && confirmed.state().equals(state)
+                && confirmed.routing().equals(routing)
+                && lastSent.state().equals(state);
     }
 
     /// Makes reports whole until the peer confirms a later greeting.
@@ -80,6 +94,7 @@ public final class ReportChannel {
                         Optional.of(content.routing()).filter(it -> !it.equals(before.routing())),
                         content.state().changesSince(before.state()));
         lastSent = content;
+        owesConfirmation = !confirms;
         if (greeting.isPresent()) {
             keep(sent, number, content, BASES);
         }
@@ -95,10 +110,12 @@ public final class ReportChannel {
         if (isNew) {
             base = report.confirmed();
         }
+        owesConfirmation |= report.greeting().isPresent() && !report.isIdle();
         var before = report.base() == 0 ? Content.NONE : received.get(report.base());
         if (before == null
                 || !(before.state().with(report.changes())
                         instanceof Decoded.Value<ReportState>(var state))) {
+            owesConfirmation = true;
             return Optional.empty();
         }
         if (isNew) {

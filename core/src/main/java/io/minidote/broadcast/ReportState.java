@@ -18,17 +18,27 @@ import java.util.TreeSet;
 /// @param floor as in [PeerMessage.Delivered]
 /// @param hears as in [PeerMessage.Delivered]
 /// @param given as in [PeerMessage.Contacts]; present while members are silent
+/// @param stable the sender's stable events, for an edge; empty for a hub. Format level 7
 public record ReportState(
         VectorClock clock,
         VectorClock floor,
         SortedSet<ReplicaId> hears,
-        Optional<VectorClock> given) {
+        Optional<VectorClock> given,
+        VectorClock stable) {
     public static final ReportState EMPTY =
             new ReportState(
                     VectorClock.EMPTY,
                     VectorClock.EMPTY,
                     Collections.emptySortedSet(),
                     Optional.empty());
+
+    public ReportState(
+            VectorClock clock,
+            VectorClock floor,
+            SortedSet<ReplicaId> hears,
+            Optional<VectorClock> given) {
+        this(clock, floor, hears, given, VectorClock.EMPTY);
+    }
 
     public Bytes changesSince(ReportState base) {
         if (equals(base)) {
@@ -41,6 +51,9 @@ public record ReportState(
         out.writeReplicas(changed);
         out.writeBoolean(given.isPresent());
         given.ifPresent(bound -> out.writeClockChanges(base.given.orElse(clock), bound));
+        if (!stable.equals(base.stable)) {
+            out.writeClockChanges(base.stable, stable);
+        }
         return out.toBytes();
     }
 
@@ -58,7 +71,8 @@ public record ReportState(
                 toggle(hears, in.readAscending("replicas", CausalReader::readReplica)),
                 in.readBoolean()
                         ? Optional.of(in.readClockChanges(given.orElse(next)))
-                        : Optional.empty());
+                        : Optional.empty(),
+                in.remaining() > 0 ? in.readClockChanges(stable) : stable);
     }
 
     /// The symmetric difference.

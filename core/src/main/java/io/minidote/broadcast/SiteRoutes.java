@@ -62,6 +62,7 @@ public final class SiteRoutes {
     /// The results of [#routingFor] since the latest change.
     private final Map<ReplicaId, Routing> routings = new HashMap<>(); // never iterated
 
+    private final EdgeRoutes edges;
     private SiteTopology topology;
     private @Nullable Group group;
     private boolean forwards = true;
@@ -95,6 +96,7 @@ public final class SiteRoutes {
         this.waits = waits;
         moment = Durations.times(limits.reportEvery(), 2);
         topology = new SiteTopology(self, "", new TreeMap<>());
+        edges = new EdgeRoutes(self, peers, this::reaches);
     }
 
     // --- inputs
@@ -342,6 +344,10 @@ public final class SiteRoutes {
         return topology;
     }
 
+    public EdgeRoutes edges() {
+        return edges;
+    }
+
     /// Whether a peer is connected, and has lately sent a report or data.
     public boolean reaches(ReplicaId member) {
         var peer = peers.get(member);
@@ -359,7 +365,16 @@ public final class SiteRoutes {
 
     @Nullable ReplicaId source(ReplicaId origin) {
         var route = routes.get(origin);
-        return route == null ? sender(origin) : route.source;
+        if (route != null) {
+            return route.source;
+        }
+        var carrier = edges.carrier(origin);
+        return carrier == null ? sender(origin) : carrier;
+    }
+
+    /// Whether a peer pushes the transactions of an origin to this replica.
+    boolean feeds(ReplicaId peer, ReplicaId origin) {
+        return routingFor(peer).wanted().contains(origin) || peer.equals(edges.carrier(origin));
     }
 
     /// The working source of each of these origins, and of the group.

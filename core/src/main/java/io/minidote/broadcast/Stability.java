@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
 
 /// Finds the causally stable events from the reports of the members. An event is stable when the
 /// floor of every member covers it. Then no later event is concurrent with it.
@@ -46,6 +47,12 @@ public final class Stability {
                     floor.join(other.floor),
                     time.max(other.time),
                     contacts.filter(newer -> !isAfter(other.contacts, newer)).or(other::contacts));
+        }
+
+        /// The floor and the time that both have reached.
+        private Report meet(Report other) {
+            var common = floor.meet(other.floor);
+            return new Report(common, common, other.time.compareTo(time) < 0 ? other.time : time);
         }
 
         /// The same without the parts that have a later time.
@@ -99,6 +106,13 @@ public final class Stability {
     /// Whether a report has shown progress since then.
     private boolean hasProgress;
 
+    /// The member whose report has shown progress last. Mostly that is this replica, with each of
+    /// its writes.
+    private @Nullable ReplicaId latest;
+
+    /// The floor and the time that all other members have in common; null if unknown.
+    private @Nullable Report ofOthers;
+
     /// The time that all members have reached by their counted reports.
     private HybridTime time = HybridTime.ZERO;
 
@@ -122,6 +136,9 @@ public final class Stability {
     /// Later times come from a wrong clock. They promise nothing, because their sender goes back
     /// when its clock is corrected.
     public void ignoreTimesAfter(HybridTime horizon) {
+        if (horizon.compareTo(this.horizon) < 0) {
+            ofOthers = null;
+        }
         this.horizon = horizon;
     }
 
@@ -172,7 +189,11 @@ public final class Stability {
         if (delivered.covers(report.clock())) {
             count(from, report);
         } else if (awaited.putIfAbsent(from, report) != null) {
-            newest.put(from, report);
+            // A relayed report may be older than the one that waits.
+            newest.merge(
+                    from,
+                    report,
+                    (old, next) -> old.clock().covers(next.clock()) ? old.and(next) : next);
         }
     }
 
@@ -200,21 +221,32 @@ public final class Stability {
         if (!areCompared(members)) {
             compared = List.copyOf(members);
             hasProgress = true;
+            latest = null;
+            ofOthers = null;
         }
         if (hasProgress && !compared.isEmpty()) {
             hasProgress = false;
-            var all = compared.iterator();
-            var first = of(all.next());
-            var floor = first.floor();
-            time = first.time();
-            while (all.hasNext()) {
-                var next = of(all.next());
-                floor = floor.meet(next.floor());
-                time = next.time().compareTo(time) < 0 ? next.time() : time;
-            }
-            stable = stable.join(floor);
+            var common = common();
+            time = common.time();
+            stable = stable.join(common.floor());
         }
         return stable;
+    }
+
+    /// The floor and the time that all members have reached. While only one of them advances, the
+    /// cost does not depend on their number.
+    private Report common() {
+        if (latest == null || ofOthers == null && !compared.contains(latest)) {
+            latest = compared.getFirst();
+        }
+        if (ofOthers == null) {
+            for (var member : compared) {
+                if (!member.equals(latest)) {
+                    ofOthers = ofOthers == null ? of(member) : ofOthers.meet(of(member));
+                }
+            }
+        }
+        return ofOthers == null ? of(latest) : ofOthers.meet(of(latest));
     }
 
     private void count(ReplicaId from, Report report) {
@@ -223,6 +255,10 @@ public final class Stability {
         counted.put(from, now);
         if (!now.floor().equals(before.floor()) || !now.time().equals(before.time())) {
             hasProgress = true;
+            if (!from.equals(latest)) {
+                latest = from;
+                ofOthers = null;
+            }
         }
     }
 

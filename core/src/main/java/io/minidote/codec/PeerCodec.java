@@ -452,6 +452,9 @@ public final class PeerCodec {
                     case RouteCodec.ASK_TO_RELAY -> new PeerMessage.AskToRelay(in.readReplicas());
                     case RouteCodec.RELAYED -> new PeerMessage.Relayed(ReportsCodec.read(in));
                     case RouteCodec.ASK_FOR_CAPACITY -> new PeerMessage.AskForCapacity();
+                    case RouteCodec.EDGE_REPORTS -> RouteCodec.readEdgeReports(in);
+                    case RouteCodec.HAS_EDGE_REPORTS ->
+                            new PeerMessage.HasEdgeReports(RouteCodec.readChange(in));
                     case RouteCodec.SITES -> RouteCodec.readSites(in);
                     case REFUSED -> new PeerMessage.Refused(in.readText());
                     default -> throw in.malformed(start, "a kind of message", "kind " + kind);

@@ -2,9 +2,11 @@ package io.minidote.codec;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Routing;
+import io.minidote.broadcast.Stability;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import java.util.Optional;
 import java.util.TreeMap;
 
@@ -16,6 +18,8 @@ final class RouteCodec {
     static final int RELAYED = 94;
     static final int SITES = 95;
     static final int ASK_FOR_CAPACITY = 96;
+    static final int EDGE_REPORTS = 125;
+    static final int HAS_EDGE_REPORTS = 126;
 
     private RouteCodec() {}
 
@@ -37,6 +41,14 @@ final class RouteCodec {
             case PeerMessage.Relayed(var reports) -> {
                 out.writeByte(RELAYED);
                 ReportsCodec.write(out, reports);
+            }
+            case PeerMessage.EdgeReports reports -> {
+                out.writeByte(EDGE_REPORTS);
+                writeEdgeReports(reports, out);
+            }
+            case PeerMessage.HasEdgeReports(var number) -> {
+                out.writeByte(HAS_EDGE_REPORTS);
+                out.writeVarint(number);
             }
             case PeerMessage.AskForCapacity() -> out.writeByte(ASK_FOR_CAPACITY);
             case PeerMessage.Sites(var sites) -> {
@@ -80,6 +92,37 @@ final class RouteCodec {
     private static Routing readRouting(CausalReader in) {
         return new Routing(
                 in.readReplicas(), in.readReplicas(), in.readReplicas(), in.readBoolean());
+    }
+
+    /// Connected edges have nearly the same clock, so each is written as changes of the one before.
+    private static void writeEdgeReports(PeerMessage.EdgeReports message, CausalWriter out) {
+        out.writeBoolean(message.isWhole());
+        out.writeVarint(message.number());
+        out.writeReplicas(message.reports().navigableKeySet());
+        var before = VectorClock.EMPTY;
+        for (var report : message.reports().values()) {
+            out.writeClockChanges(before, report.clock());
+            out.writeClockChanges(report.clock(), report.floor());
+            out.writeTime(report.time());
+            before = report.clock();
+        }
+    }
+
+    static PeerMessage.EdgeReports readEdgeReports(CausalReader in) {
+        var isWhole = in.readBoolean();
+        var number = readChange(in);
+        var reports = new TreeMap<ReplicaId, Stability.Report>();
+        var clock = VectorClock.EMPTY;
+        for (var edge : in.readReplicas()) {
+            clock = in.readClockChanges(clock);
+            reports.put(
+                    edge, new Stability.Report(clock, in.readClockChanges(clock), in.readTime()));
+        }
+        return new PeerMessage.EdgeReports(isWhole, number, reports);
+    }
+
+    static long readChange(CausalReader in) {
+        return in.readVarint(Long.MAX_VALUE, "the number of a change");
     }
 
     static PeerMessage.Sites readSites(CausalReader in) {

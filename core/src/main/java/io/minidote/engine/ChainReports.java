@@ -52,13 +52,15 @@ final class ChainReports {
     }
 
     /// Equal hashes along any path show that all members agree. So of the members with sites, only
-    /// the partners and two changing neighbours get the marks, and those with a known fork.
+    /// the partners and two changing neighbours get the marks, and those with a known fork. No
+    /// marks cross the uplink of an edge.
     private SortedSet<ReplicaId> receivers() {
         var routes = context.antiEntropy().routes();
         var topology = routes.topology();
         var receivers = new TreeSet<>(context.removalDecision.hears());
         receivers.removeIf(it ->
                 topology.contains(it) && forks.getOrDefault(it, Collections.emptyMap()).isEmpty());
+        receivers.removeIf(routes.edges()::isUplink);
         receivers.addAll(topology.partners(routes::reaches));
         var near = new ArrayList<>(topology.neighbours());
         near.removeIf(it -> !routes.reaches(it));

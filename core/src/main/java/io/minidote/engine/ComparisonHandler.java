@@ -69,6 +69,9 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
     private Optional<Findings> latest = Optional.empty();
     private boolean mustConfirm;
 
+    /// Edges take part only on request, because their links may be metered.
+    private boolean includesEdges;
+
     /// The last time at which any comparison was in progress.
     private Instant active = Instant.EPOCH;
 
@@ -177,16 +180,24 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
     }
 
     private void look(Instant now) {
-        var isWanted = mustConfirm ? served.isEmpty() : running == null && isDue(now);
+        var isWanted =
+                mustConfirm
+                        ? served.isEmpty()
+                        : running == null && !context.settings.isEdge() && isDue(now);
         if (isWanted && obstacle().isEmpty() && reachable().size() > 1) {
             begin(mustConfirm);
         }
         if (!now.isBefore(nextReport)) {
             nextReport = now.plus(patience);
             if (!differences().isEmpty()) {
-                report(_ -> true);
+                report(name -> !context.settings.isEdge() && !isEdge(name));
             }
         }
+    }
+
+    private boolean isEdge(String name) {
+        return context.membership().edges().keySet().stream()
+                .anyMatch(it -> it.name().equals(name));
     }
 
     private boolean isDue(Instant now) {
@@ -203,6 +214,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
         if (running != null) {
             running.endRound();
         }
+        includesEdges = isUrgent;
         mustConfirm = false;
         running =
                 new Comparison(
@@ -220,11 +232,12 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
             return;
         }
         running = null;
+        includesEdges = false;
         active = now.plus(comparison.pause());
         if (comparison.isComplete()) {
             var time = HybridTime.at(context.time.ofDay()).max(latestTime().next());
             latest = Optional.of(comparison.findings(time, differences()));
-            report(_ -> true);
+            report(name -> !served.isEmpty() || !isEdge(name));
         }
         for (var id : served) {
             context.replyNow(
@@ -305,7 +318,13 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
 
     @Override
     public SortedSet<ReplicaId> reachable() {
-        return context.heardMembers();
+        var heard = context.heardMembers();
+        if (includesEdges || context.settings.isEdge() || !context.membership().hasEdges()) {
+            return heard;
+        }
+        var hubs = new TreeSet<>(heard);
+        hubs.removeIf(context.membership()::isEdge);
+        return hubs;
     }
 
     @Override

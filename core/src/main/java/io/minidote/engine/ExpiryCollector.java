@@ -468,7 +468,7 @@ final class ExpiryCollector implements ExpiredKeys {
                     new Reached(
                             context.time.steady(), stability.time(), stability.stable(), island()));
         }
-        var turn = context.heardMembers().headSet(context.self).size() + 1;
+        var turn = context.turn() + 1;
         while (!coming.isEmpty()
                 && !context.time
                         .steady()

@@ -77,7 +77,7 @@ final class FoldHandler {
         return pass.isDone();
     }
 
-    /// The first of the reachable members issues the marks.
+    /// The first of the reachable hubs issues the marks.
     private void issue() {
         var due =
                 Capability.FOLDS.isIn(context.state.level())
@@ -87,7 +87,8 @@ final class FoldHandler {
                         : List.<ReplicaId>of();
         if (due.isEmpty()
                 || !context.lifecycle.isActive()
-                || !context.heardMembers().headSet(context.self).isEmpty()) {
+                || context.settings.isEdge()
+                || context.turn() > 0) {
             return;
         }
         for (var retired : due) {

@@ -10,12 +10,16 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.uplink.AdoptedStability;
+import io.minidote.engine.uplink.ForwardedReports;
+import io.minidote.engine.uplink.QuietLinks;
 import io.minidote.engine.write.Writer;
 import io.minidote.membership.Release;
 import io.minidote.membership.RunHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +47,9 @@ final class PeerReports {
     final SiteReports sites;
     final RelayedReports relayed;
     final StoredReports stored;
+    final QuietLinks quiet;
+    final ForwardedReports forwarded;
+    private final AdoptedStability adopted;
 
     private Instant nextHello = Instant.EPOCH;
     private Instant nextReport = Instant.EPOCH;
@@ -73,19 +80,28 @@ final class PeerReports {
         this.clientRequests = clientRequests;
         this.reissueFloor = reissueFloor;
         this.removalHandler = removalHandler;
-        sites = new SiteReports(context, accusations);
-        relayed = new RelayedReports(context);
+        quiet = new QuietLinks(context);
+        forwarded = new ForwardedReports(context);
+        adopted = new AdoptedStability(context);
+        sites = new SiteReports(context, accusations, quiet);
+        relayed = new RelayedReports(context, quiet);
         stored = new StoredReports(context);
     }
 
     void connected(String peer) {
         context.connected.add(peer);
+        quiet.reset(peer);
         sites.dropBase(peer);
         greet(peer);
     }
 
     void disconnected(String peer) {
         context.connected.remove(peer);
+        quiet.reset(peer);
+        endExchange(peer);
+    }
+
+    private void endExchange(String peer) {
         sites.dropBase(peer);
         context.membership().members().stream()
                 .filter(member -> member.name().equals(peer))
@@ -105,39 +121,82 @@ final class PeerReports {
             var limits = context.settings.limits();
             nextHello = context.time.steady().plus(limits.helloEvery());
             nextReport = context.time.steady().plus(sites.interval());
+            quiet.repeatGreetings(this::endExchange);
             greetAll();
             relayed.ask();
+            forwarded.send();
             stored.greeted();
         }
         sites.tellOverdue();
     }
 
-    /// Greets every replica that may need a message: configured ones, members, connected ones, and
-    /// those that have sent a message.
+    /// Greets every replica that may need a message: connected ones, those that have sent a
+    /// message, and the configured ones and members that the link may reach.
     void greetAll() {
         var names = new TreeSet<>(context.connected);
         names.addAll(context.joinDecision.heard(context.time.steady()));
-        names.addAll(context.settings.peers());
-        context.published().membership().members().forEach(member -> names.add(member.name()));
+        names.addAll(quiet.peers());
+        var membership = context.published().membership();
+        var isEdge = context.settings.isEdge();
+        var needsHub = !isEdge || quiet.peers().isEmpty();
+        if (needsHub) {
+            names.addAll(context.settings.peers());
+        }
+        for (var member : membership.members()) {
+            if (membership.isEdge(member)
+                    ? context.settings.role().sharesSiteWith(membership.role(member))
+                    : needsHub) {
+                names.add(member.name());
+            }
+        }
         names.remove(context.self.name());
         var round = new Round();
-        names.forEach(name -> greet(name, round));
+        names.stream().filter(name -> !maySkip(name, round)).forEach(name -> greet(name, round));
     }
 
-    /// The state for several reports. It is gathered when the first one needs it.
-    private final class Round {
-        private @Nullable ReportState state;
+    private boolean maySkip(String peer, Round round) {
+        var channel = quiet.maySkip(peer) ? sites.channelTo(peer) : null;
+        return channel != null && sites.isSettled(channel, round.stateFor(channel.peer));
+    }
 
-        ReportState state() {
-            if (state == null) {
-                state =
+    /// The states for several reports. Each is gathered when the first report needs it.
+    private final class Round {
+        private @Nullable ReportState forHubs;
+        private @Nullable ReportState forEdges;
+
+        ReportState stateFor(ReplicaId peer) {
+            return context.membership().isEdge(peer) ? forEdges() : forHubs();
+        }
+
+        private ReportState forHubs() {
+            if (forHubs == null) {
+                forHubs =
                         new ReportState(
                                 context.published().clock(),
                                 floor(),
                                 context.removalDecision.hears(),
                                 contacts().map(Stability.Contacts::given));
             }
-            return state;
+            return forHubs;
+        }
+
+        /// A hub leaves out its other edges and its bound for them. Otherwise each visit would
+        /// cause a report to all edges.
+        private ReportState forEdges() {
+            if (forEdges == null) {
+                var whole = forHubs();
+                var isEdge = context.settings.isEdge();
+                var hears = new TreeSet<>(whole.hears());
+                hears.removeIf(it -> !isEdge && !context.membership().counts(context.self, it));
+                forEdges =
+                        new ReportState(
+                                whole.clock(),
+                                whole.floor(),
+                                Collections.unmodifiableSortedSet(hears),
+                                whole.given().filter(_ -> isEdge),
+                                adopted.offer());
+            }
+            return forEdges;
         }
     }
 
@@ -151,6 +210,7 @@ final class PeerReports {
             introduce(peer);
         }
         reportTo(peer, round, true);
+        quiet.greeted(peer);
     }
 
     private void introduce(String peer) {
@@ -183,7 +243,7 @@ final class PeerReports {
     private void reportTo(String peer, Round round, boolean greets) {
         var channel = sites.channelTo(peer);
         if (channel != null) {
-            sites.send(channel, round.state(), greets);
+            sites.send(channel, round.stateFor(channel.peer), greets);
         } else if (hasData()) {
             context.send(peer, report(peer));
         }
@@ -267,6 +327,7 @@ final class PeerReports {
                 context.self,
                 new Stability.Report(view.clock(), floor(), view.time(), contacts),
                 context.delivered());
+        adopted.step();
     }
 
     // --- while members are silent
@@ -380,10 +441,14 @@ final class PeerReports {
             var partners = sites.partners();
             for (var peer : context.antiEntropy().peers()) {
                 var name = peer.replica().name();
+                if (!peer.connected() && context.settings.isEdge()) {
+                    continue; // an earlier uplink
+                }
                 var channel = sites.channelTo(name);
                 if (channel != null) {
-                    if (sites.needs(channel, round.state(), partners)) {
-                        sites.send(channel, round.state(), false);
+                    var state = round.stateFor(channel.peer);
+                    if (sites.needs(channel, state, partners)) {
+                        sites.send(channel, state, false);
                     }
                     continue;
                 }
@@ -450,6 +515,7 @@ final class PeerReports {
                         report.time(),
                         state.hears());
         received(from, delivered, Optional.of(content.routing()));
+        adopted.received(from, state.clock(), state.stable());
         if (state.given().isPresent() && state.hears().contains(context.self)) {
             handler.accept(
                     new PeerMessage.Contacts(
@@ -486,6 +552,9 @@ final class PeerReports {
         context.meet(from, report.clock());
         context.sentBounds().reached(from, report.time());
         context.antiEntropy().acknowledged(from, report, routing);
+        if (routing.isEmpty()) {
+            quiet.greetSoon(from.name());
+        }
         if (context.membership().contains(from)) {
             context.stability.report(
                     from,

@@ -47,6 +47,7 @@ final class PromptReports {
         context.antiEntropy()
                 .forEachReporting(peer -> {
                     if (context.antiEntropy().isConnected(peer)
+                            && (context.settings.isEdge() || !context.membership().isEdge(peer))
                             && context.accepts(peer, Capability.PROMPT_REPORTS)) {
                         context.send(peer.name(), question);
                     }

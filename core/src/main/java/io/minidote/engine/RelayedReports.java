@@ -5,9 +5,13 @@ import io.minidote.broadcast.AntiEntropy.PeerState;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Stability;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.uplink.QuietLinks;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
@@ -19,6 +23,9 @@ import java.util.TreeSet;
 ///
 /// A peer may hear such a member now, or have its report from an earlier visit. Leaving members are
 /// included, because stability waits for them.
+///
+/// Only hubs ask, and only about hubs. The reports of edges come by
+/// [io.minidote.engine.uplink.ForwardedReports].
 final class RelayedReports {
     /// The number of greetings without a report after which peers are asked.
     private static final int SILENT_AFTER = 2;
@@ -27,6 +34,7 @@ final class RelayedReports {
     private static final int ASK_AGAIN_AFTER = 10;
 
     private final ReplicaContext context;
+    private final QuietLinks quiet;
 
     /// The time of the latest answer about such members, for each peer that is reached since then.
     private final Map<ReplicaId, Instant> answered = new TreeMap<>();
@@ -36,7 +44,8 @@ final class RelayedReports {
 
     private int rounds;
 
-    RelayedReports(ReplicaContext context) {
+    RelayedReports(ReplicaContext context, QuietLinks quiet) {
+        this.quiet = quiet;
         this.context = context;
     }
 
@@ -51,12 +60,12 @@ final class RelayedReports {
     /// Asks the next of the peers that hear any silent member. That peer asks its own peers in the
     /// same way, so a report passes any number of members.
     void ask() {
-        if (!Capability.ROUTES.isIn(context.state.level())) {
+        if (!Capability.ROUTES.isIn(context.state.level()) || context.settings.isEdge()) {
             return;
         }
         var exchange = context.antiEntropy();
-        var reached = reached(context);
-        var silent = new TreeSet<>(context.membership().remaining());
+        var silent = new TreeSet<>(context.membership().hubs());
+        var reached = reached(context).stream().filter(silent::contains).toList();
         silent.remove(context.self);
         reached.forEach(silent::remove);
         rounds++;
@@ -79,6 +88,7 @@ final class RelayedReports {
             reached.forEach(peer -> members.removeAll(context.antiEntropy().heardBy(peer)));
         }
         members.addAll(context.membership().leaving().keySet());
+        members.removeIf(context.membership()::isEdge);
         if (!members.equals(unheard)) {
             unheard = members;
             answered.clear();
@@ -103,9 +113,23 @@ final class RelayedReports {
         }
     }
 
-    /// The peers for a status. Their clocks include the relayed reports.
+    /// The peers for a status, at a hub also the edges that it does not serve. Their clocks include
+    /// the relayed reports.
     List<PeerState> peers() {
-        return context.antiEntropy().peers().stream().map(this::withRelayed).toList();
+        var peers = new ArrayList<>(context.antiEntropy().peers());
+        var membership = context.membership();
+        if (membership.hasEdges() && !context.settings.isEdge()) {
+            var others = new TreeSet<>(membership.edges().keySet());
+            peers.forEach(peer -> others.remove(peer.replica()));
+            for (var edge : others) {
+                if (membership.remains(edge)) {
+                    var ago = quiet.contactAgo(edge);
+                    peers.add(new PeerState(edge, false, VectorClock.EMPTY, 0, 0, ago));
+                }
+            }
+            peers.sort(Comparator.comparing(PeerState::replica));
+        }
+        return peers.stream().map(this::withRelayed).toList();
     }
 
     private PeerState withRelayed(PeerState peer) {
@@ -134,16 +158,21 @@ final class RelayedReports {
                 && !Collections.disjoint(relayed.reports().keySet(), unheard)) {
             answered.put(from, context.time.steady());
         }
-        relayed.reports()
-                .forEach((member, report) -> {
-                    if (membership.remains(from)
-                            && membership.contains(member)
-                            && !member.equals(context.self)
-                            && report.clock().covers(report.floor())
-                            && membership.cutOff(report.clock()).isEmpty()
-                            && !context.isCutOff(report.clock())) {
-                        context.stability.report(member, report, context.delivered());
-                    }
-                });
+        count(from, relayed.reports());
+    }
+
+    /// Counts the reports that a peer has passed on.
+    void count(ReplicaId from, Map<ReplicaId, Stability.Report> reports) {
+        var membership = context.membership();
+        reports.forEach((member, report) -> {
+            if (membership.remains(from)
+                    && membership.contains(member)
+                    && !member.equals(context.self)
+                    && report.clock().covers(report.floor())
+                    && membership.cutOff(report.clock()).isEmpty()
+                    && !context.isCutOff(report.clock())) {
+                context.stability.report(member, report, context.delivered());
+            }
+        });
     }
 }

@@ -9,6 +9,7 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.budget.Shortage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.SharedIds;
+import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.failover.FailoverHandler;
@@ -616,9 +617,11 @@ public final class Replica {
                     sites, context.copies.rule().site(), context.time.steady());
         } else if (envelope.message() instanceof PeerMessage.Hello hello) {
             joinHandler.hello(envelope, hello);
+            peerReports.quiet.heard(from);
             failover.received(from, hello);
         } else if (envelope.cluster() != 0 && envelope.cluster() == context.cluster()) {
             context.antiEntropy().heard(from);
+            peerReports.quiet.heard(from);
             receive(from, envelope.message());
             failover.received(from, envelope.message());
         }
@@ -654,6 +657,11 @@ public final class Replica {
                     context.antiEntropy().learnt(holder, events);
             case PeerMessage.AskToRelay ask -> peerReports.relayed.answer(from, ask);
             case PeerMessage.Relayed reports -> peerReports.relayed.received(from, reports);
+            case PeerMessage.EdgeReports ofEdges -> {
+                peerReports.relayed.count(from, ofEdges.reports());
+                peerReports.forwarded.received(from, ofEdges);
+            }
+            case PeerMessage.HasEdgeReports has -> peerReports.forwarded.received(from, has);
             case PeerMessage.AskForReport(var clock) -> promptReports.received(from, clock);
             case PeerMessage.Contacts contacts -> {
                 peerReports.received(from, contacts);
@@ -783,6 +791,12 @@ public final class Replica {
                         promptReports.isAsked() || failover.hasBarriers());
     }
 
+    /// An edge has no reports of distant members, but they all have its stable events.
+    private VectorClock confirmedBy(ReplicaId member) {
+        var counted = context.stability.counted(member);
+        return context.settings.isEdge() ? counted.join(context.stability.stable()) : counted;
+    }
+
     /// The status after the latest step. [Input.Inspect] also waits until that is on disk.
     public Status status() {
         var membership = context.membership();
@@ -795,7 +809,7 @@ public final class Replica {
                 context.state.upgrade(),
                 foldHandler.inOrder(
                         context.removalDecision.members(
-                                membership, context.delivered(), context.stability::counted)),
+                                membership, context.delivered(), this::confirmedBy)),
                 context.delivered(),
                 context.published().clock(),
                 context.stability.stable(),
@@ -839,6 +853,7 @@ public final class Replica {
                 comparisonHandler.status(),
                 new Status.Lost(context.lostWrites.count(), context.lostWrites.latest()),
                 context.copies.status(),
-                strongHandler.status());
+                strongHandler.status(),
+                peerReports.quiet.status());
     }
 }

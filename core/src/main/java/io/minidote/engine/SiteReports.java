@@ -10,6 +10,7 @@ import io.minidote.broadcast.SiteTopology;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.engine.uplink.QuietLinks;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Upgrade;
 import java.time.Duration;
@@ -17,7 +18,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,17 +28,23 @@ import org.jspecify.annotations.Nullable;
 /// at once only to the neighbours, the [partners][SiteTopology#partners], the sources of the new
 /// transactions, and members that are stopping. With a rule for copies, strong writes are reported
 /// to all.
+///
+/// In a cluster with edges all members use these reports, because whole clocks are long there. A
+/// hub without a site then counts as the only member of one. Edges are no part of the topology.
 final class SiteReports {
     /// With each further group of this many members, reports wait one interval longer.
     private static final int MEMBERS_PER_INTERVAL = 32;
 
     private final ReplicaContext context;
     private final Accusations accusations;
+    private final QuietLinks quiet;
 
     /// By the names of the peers.
     private final Map<String, ReportChannel> channels = new TreeMap<>();
 
-    /// The peers of the topology, by name.
+    /// The members that get such reports, and the same by name.
+    private final Set<ReplicaId> receivers = new TreeSet<>();
+
     private final Map<String, ReplicaId> members = new TreeMap<>();
 
     /// The inputs of the topology.
@@ -50,9 +59,10 @@ final class SiteReports {
     private Instant nextLook = Instant.MIN;
     private long opened;
 
-    SiteReports(ReplicaContext context, Accusations accusations) {
+    SiteReports(ReplicaContext context, Accusations accusations, QuietLinks quiet) {
         this.context = context;
         this.accusations = accusations;
+        this.quiet = quiet;
     }
 
     private SiteRoutes routes() {
@@ -71,18 +81,28 @@ final class SiteReports {
         upgrade = next;
         membership = context.membership();
         site = configured;
-        var own = next.sites().byMember().getOrDefault(context.self, site);
+        var isEdge = context.settings.isEdge();
+        var hubs = membership.hubs();
+        var own = siteOf(context.self, next.sites().byMember().getOrDefault(context.self, site));
         var peers = new TreeMap<ReplicaId, String>();
+        receivers.clear();
         if (!own.isEmpty()
                 && Capability.ROUTES.isIn(context.state.level())
                 && membership.remains(context.self)) {
-            peers.putAll(next.sites().byMember());
-            peers.keySet()
-                    .removeIf(
-                            it -> it.name().equals(context.self.name()) || !membership.remains(it));
+            if (isEdge) {
+                receivers.addAll(hubs);
+                receivers.addAll(membership.siteOf(context.self));
+            } else {
+                hubs.forEach(hub -> peers.put(hub, siteOf(hub, next.sites().of(hub))));
+                peers.values().removeIf(String::isEmpty);
+                peers.keySet().removeIf(it -> it.name().equals(context.self.name()));
+                receivers.addAll(membership.hasEdges() ? membership.remaining() : peers.keySet());
+            }
+            receivers.removeIf(it -> it.name().equals(context.self.name()));
         }
         members.clear();
-        peers.keySet().forEach(peer -> members.put(peer.name(), peer));
+        receivers.forEach(peer -> members.put(peer.name(), peer));
+        routes().edges().use(isEdge, hubs, membership.edges().keySet());
         channels.values().removeIf(channel -> membership.isForgotten(channel.peer));
         routes().use(new SiteTopology(context.self, own, peers));
         if (isFirst && peers.containsValue(own)) {
@@ -91,9 +111,19 @@ final class SiteReports {
         }
     }
 
-    /// The time between two reports while the clock changes.
+    /// No real site has a name with a space.
+    private String siteOf(ReplicaId member, String announced) {
+        return announced.isEmpty() && membership.hasEdges() ? "only " + member.name() : announced;
+    }
+
+    /// The time between two reports while the clock changes. A hub serves many edges, so these
+    /// count all members.
     Duration interval() {
-        return context.time.reports(1 + members.size() / MEMBERS_PER_INTERVAL);
+        var count =
+                context.settings.isEdge()
+                        ? membership.members().size()
+                        : routes().topology().peers().size();
+        return context.time.reports(1 + count / MEMBERS_PER_INTERVAL);
     }
 
     /// The channel for reports to the peer of this name; null if it gets [PeerMessage.Delivered].
@@ -104,7 +134,7 @@ final class SiteReports {
             return null;
         }
         var peer = context.joinDecision.replicaOf(name).orElse(member);
-        return routes().topology().contains(peer) ? channel(peer) : null;
+        return receivers.contains(peer) ? channel(peer) : null;
     }
 
     ReportChannel channel(ReplicaId peer) {
@@ -125,7 +155,6 @@ final class SiteReports {
         }
     }
 
-    /// A replica that has to compare its runs confirms nothing: only whole greetings have them.
     void send(ReportChannel channel, ReportState state, boolean greets) {
         context.send(
                 channel.peer.name(),
@@ -135,8 +164,20 @@ final class SiteReports {
                                 context.published().time(),
                                 routes().routingFor(channel.peer)),
                         greets ? Optional.of(context.time.machines().message()) : Optional.empty(),
-                        !context.identityCheck.isUncompared(channel.peer)
-                                && accusations.isEmpty()));
+                        confirms(channel.peer)));
+    }
+
+    /// A replica that has to compare its runs confirms nothing: only whole greetings have them.
+    private boolean confirms(ReplicaId peer) {
+        return !context.identityCheck.isUncompared(peer)
+                && accusations.isEmpty()
+                && quiet.allowsSilence(peer);
+    }
+
+    /// Whether a greeting would tell a peer nothing new.
+    boolean isSettled(ReportChannel channel, ReportState state) {
+        return confirms(channel.peer)
+                && channel.isSettled(state, routes().routingFor(channel.peer));
     }
 
     List<ReplicaId> partners() {
@@ -153,7 +194,11 @@ final class SiteReports {
                 .anyMatch(it -> state.clock().get(it) > last.state().clock().get(it))) {
             return true;
         }
-        return (routes().topology().isNeighbour(peer)
+        if (routes().edges().isUplink(peer)) { // the time alone waits for a greeting
+            return context.settings.isEdge() && !state.equals(last.state());
+        }
+        return (context.settings.isEdge()
+                        || routes().topology().isNeighbour(peer)
                         || partners.contains(peer)
                         || !channel.peerForwards())
                 && !(state.equals(last.state()) && context.published().time().equals(last.time()));
@@ -164,6 +209,7 @@ final class SiteReports {
         return !routes().takeNews()
                 ? List.of()
                 : members.keySet().stream()
+                        .filter(this::mayReach)
                         .filter(name -> {
                             var channel = channelTo(name);
                             return channel != null
@@ -172,6 +218,12 @@ final class SiteReports {
                                             .equals(routes().routingFor(channel.peer));
                         })
                         .toList();
+    }
+
+    /// False for the other end of an uplink that is not in use.
+    private boolean mayReach(String name) {
+        var member = members.get(name);
+        return member == null || !routes().edges().isUplink(member) || quiet.peers().contains(name);
     }
 
     /// Passes the first sign of a failed origin or entry on. Most neighbours have no partner, and
@@ -209,7 +261,7 @@ final class SiteReports {
                         .filter(context.joinDecision::isComplete)
                         .isEmpty()) {
             var remaining = new TreeMap<>(sites);
-            remaining.keySet().retainAll(context.membership().remaining());
+            remaining.keySet().retainAll(context.membership().hubs());
             context.send(name, new PeerMessage.Sites(remaining));
         }
     }

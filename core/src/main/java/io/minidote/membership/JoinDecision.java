@@ -182,6 +182,16 @@ public final class JoinDecision {
         }
     }
 
+    /// Counts the latest greeting of a replica as if it had arrived again.
+    public void repeatGreeting(ReplicaId replica, Instant now) {
+        heard.computeIfPresent(
+                replica.name(),
+                (_, it) ->
+                        it.from().equals(replica)
+                                ? new Heard(replica, it.cluster(), it.hello(), now)
+                                : it);
+    }
+
     public void forget(String name) {
         heard.remove(name);
     }

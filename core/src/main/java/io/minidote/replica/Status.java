@@ -70,7 +70,8 @@ public record Status(
         ComparisonStatus comparison,
         Lost lost,
         CopyStatus copies,
-        StrongStatus strong) {
+        StrongStatus strong,
+        EdgeStatus edges) {
 
     /// Writes of this replica that lost against concurrent ones.
     ///

@@ -261,6 +261,16 @@ public final class ReplicaContext {
         return removalDecision.heard(membership());
     }
 
+    /// The number of members that come before this one for work that one member does for all. The
+    /// heard hubs are first, in the order of their names. An edge that hears any hub waits for all.
+    public int turn() {
+        var membership = membership();
+        var heard = heardMembers();
+        var alike = heard.headSet(self).stream().filter(it -> membership.counts(self, it)).count();
+        var waitsForHubs = settings.isEdge() && !heard.stream().allMatch(membership::isEdge);
+        return (int) alike + (waitsForHubs ? membership.hubs().size() : 0);
+    }
+
     public View published() {
         return outbox.published();
     }

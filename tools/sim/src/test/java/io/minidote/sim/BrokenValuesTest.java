@@ -231,7 +231,8 @@ class BrokenValuesTest {
                 status.comparison(),
                 new Status.Lost(status.lost().count(), listed),
                 status.copies(),
-                status.strong());
+                status.strong(),
+                status.edges());
     }
 
     @Test

@@ -1,0 +1,103 @@
+package io.minidote.engine.uplink;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Stability;
+import io.minidote.clock.ReplicaId;
+import io.minidote.engine.context.ReplicaContext;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Shares the reports of the edges among the hubs. An edge reports only to its uplink, but
+/// stability at each hub waits for it.
+///
+/// A hub numbers the changes of the reports that it has counted. With each round of greetings it
+/// sends each other hub the changes that this one has not confirmed. So idle and absent edges cause
+/// no message. A hub that has started asks for all reports.
+public final class ForwardedReports {
+
+    private record Numbered(Stability.Report report, long number) {}
+
+    private final ReplicaContext context;
+    private final Map<ReplicaId, Numbered> reports = new TreeMap<>();
+
+    /// The number of the latest change that each hub has confirmed.
+    private final Map<ReplicaId, Long> confirmed = new TreeMap<>();
+
+    /// The hubs that have sent all their reports since the start of this replica.
+    private final Set<ReplicaId> complete = new TreeSet<>();
+
+    /// A random first number keeps the confirmations for an earlier run apart.
+    private final long first;
+
+    private long latest;
+
+    public ForwardedReports(ReplicaContext context) {
+        this.context = context;
+        first = 1 + (Long.hashCode(context.settings.freshCluster()) & 0xFFFF_FFFFL) * (1L << 28);
+        latest = first;
+    }
+
+    /// Runs once for each round of greetings.
+    public void send() {
+        var membership = context.membership();
+        if (context.settings.isEdge() || !membership.hasEdges()) {
+            reports.clear();
+            return;
+        }
+        reports.keySet().retainAll(membership.edges().keySet());
+        membership.edges().keySet().forEach(this::number);
+        var hubs = membership.hubs();
+        confirmed.keySet().retainAll(hubs);
+        complete.retainAll(hubs);
+        hubs.stream().filter(context.antiEntropy().routes()::reaches).forEach(this::send);
+    }
+
+    private void number(ReplicaId edge) {
+        var report = context.stability.reportOf(edge);
+        var before = reports.get(edge);
+        if (!report.clock().isEmpty() && (before == null || !before.report().equals(report))) {
+            reports.put(edge, new Numbered(report, ++latest));
+        }
+    }
+
+    private void send(ReplicaId hub) {
+        if (!complete.contains(hub)) {
+            context.send(hub.name(), new PeerMessage.HasEdgeReports(0));
+        }
+        long since = confirmed.getOrDefault(hub, 0L);
+        if (since != latest) {
+            var changed = new TreeMap<ReplicaId, Stability.Report>();
+            reports.forEach((edge, each) -> {
+                if (each.number() > since) {
+                    changed.put(edge, each.report());
+                }
+            });
+            context.send(hub.name(), new PeerMessage.EdgeReports(since == 0, latest, changed));
+        }
+    }
+
+    public void received(ReplicaId from, PeerMessage.HasEdgeReports has) {
+        if (context.membership().remains(from)) {
+            confirmed.put(
+                    from, has.number() >= first && has.number() <= latest ? has.number() : 0L);
+        }
+    }
+
+    /// Confirms reports that this replica has been given to count. Those of an edge whose join is
+    /// not delivered yet have to come again.
+    public void received(ReplicaId from, PeerMessage.EdgeReports message) {
+        var membership = context.membership();
+        if (!membership.remains(from)
+                || !message.reports().keySet().stream()
+                        .allMatch(it -> membership.contains(it) || membership.isForgotten(it))) {
+            return;
+        }
+        if (message.isWhole()) {
+            complete.add(from);
+        }
+        var number = complete.contains(from) ? message.number() : 0;
+        context.send(from.name(), new PeerMessage.HasEdgeReports(number));
+    }
+}
