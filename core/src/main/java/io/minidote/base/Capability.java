@@ -66,6 +66,8 @@ public enum Capability {
     FOLDS(7),
     /// A member reports a time as agreed only if most members' clocks have agreed on it.
     MAJORITY_TIME(7),
+    /// Effects that carry whole sets, sorted sets and hashes in the order of their trees.
+    BULK_VALUES(7),
     /// Values of the Spring starter that have only their signed form.
     SIGNED_VALUES(7),
     /// Groups of leaving replicas retire, and the reports of silent members are stored and fetched.

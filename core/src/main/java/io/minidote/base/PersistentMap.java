@@ -70,6 +70,11 @@ public final class PersistentMap<K extends Comparable<K> & Weighed, V extends We
         return Integer.toUnsignedLong(HashTrie.hash(key));
     }
 
+    /// The place of a key with this hash code.
+    public static long placeOfHash(int hashCode) {
+        return Integer.toUnsignedLong(HashTrie.mix(hashCode));
+    }
+
     /// Whether a walk may find anything from there on.
     public static boolean isPlace(long place) {
         return place >= START && place <= LAST_PLACE;

@@ -35,6 +35,11 @@ public sealed class TreeEntry permits TreeCursor {
         return Bytes.owning(leaf);
     }
 
+    /// The start of the name in the [#leaf]. It ends at [#valueFrom].
+    public final int nameFrom() {
+        return TreeLeaf.nameFrom(leaf, TreeLeaf.start(leaf, index));
+    }
+
     public final int valueFrom() {
         return TreeLeaf.nameTo(leaf, TreeLeaf.start(leaf, index));
     }

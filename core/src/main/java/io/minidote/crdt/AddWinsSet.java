@@ -1,6 +1,7 @@
 package io.minidote.crdt;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.base.NullCheck;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.TreeEntry;
@@ -13,6 +14,9 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.DotMap;
 import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.BulkEntries;
+import io.minidote.crdt.entries.BulkForm;
+import io.minidote.crdt.entries.BulkList;
 import io.minidote.crdt.entries.EntryImage;
 import io.minidote.crdt.entries.Members;
 import io.minidote.image.ImageReader;
@@ -45,7 +49,10 @@ public final class AddWinsSet
         /// @param elements one or more; all of them get the dot of this add
         record Add(List<Bytes> elements) implements Operation {
             public Add {
-                elements = NullCheck.copy(elements, "elements");
+                elements =
+                        elements instanceof BulkList
+                                ? elements
+                                : NullCheck.copy(elements, "elements");
             }
         }
 
@@ -87,7 +94,14 @@ public final class AddWinsSet
 
     @Override
     public Prepared<Operation> prepare(Operation operation, ReplicaId self) {
+        return prepare(operation, self, 0);
+    }
+
+    @Override
+    public Prepared<Operation> prepare(Operation operation, ReplicaId self, int level) {
         return switch (operation) {
+            case Operation.Add(BulkList<Bytes> elements) when !Capability.BULK_VALUES.isIn(level) ->
+                    Prepared.as(new Operation.Add(List.copyOf(elements)));
             case Operation.Add(var elements) ->
                     elements.isEmpty() ? Prepared.nothing() : Prepared.as(operation);
             case Operation.Remove(var elements) -> {
@@ -109,9 +123,7 @@ public final class AddWinsSet
     public AddWinsSet apply(Operation operation, Stamp stamp) {
         return new AddWinsSet(
                 switch (operation) {
-                    case Operation.Add(var elements) ->
-                            members.change(
-                                    elements, dots -> dots.without(stamp::saw).with(stamp.dot()));
+                    case Operation.Add(var elements) -> members.add(elements, stamp);
                     case Operation.Remove(var elements) ->
                             members.change(elements, dots -> dots.without(stamp::saw));
                     case Operation.Reset() -> members.reset(stamp);
@@ -202,13 +214,21 @@ public final class AddWinsSet
 
     private static final class Type extends SimpleType<AddWinsSet, Operation> {
 
+        /// The kind of an add whose elements are [BulkEntries].
+        private static final int ADD_BULK = 4;
+
+        private static final Pieces<AddWinsSet, Operation> LISTED =
+                Pieces.divisible(
+                        Pieces.elements(
+                                AddWinsSet::value,
+                                words -> new Operation.Add(BulkList.ofMembers(words))),
+                        set -> set.members.names().iterator(TreeEntry::name));
+
         Type() {
             super(
                     "set_aw",
                     EMPTY,
-                    Pieces.divisible(
-                            Pieces.elements(AddWinsSet::value, Operation.Add::new),
-                            set -> set.members.names().iterator(TreeEntry::name)),
+                    new Pieces<>(Type::pieces, LISTED.reader()),
                     Extent.packed(AddWinsSet::size, 3 * Extent.ELEMENT / 2),
                     "a set in which an add wins over a concurrent remove",
                     List.of(
@@ -228,9 +248,43 @@ public final class AddWinsSet
                                     new Operation.Reset())));
         }
 
+        private static void pieces(AddWinsSet set, Pieces.Sink sink) {
+            if (!sink.takesAllVerbs()
+                    || !sink.offer(
+                            new Operation.Add(BulkList.ofNames(BulkEntries.of(set.members))))) {
+                LISTED.writer().accept(set, sink);
+            }
+        }
+
+        @Override
+        public int effectLevel(Operation effect) {
+            return effect instanceof Operation.Add(BulkList<Bytes> _)
+                    ? Capability.BULK_VALUES.level()
+                    : 0;
+        }
+
+        @Override
+        public void writeEffect(Operation effect, CausalWriter out) {
+            if (effect instanceof Operation.Add(BulkList<Bytes> elements)) {
+                out.writeByte(ADD_BULK);
+                elements.bulk().write(out);
+            } else {
+                super.writeEffect(effect, out);
+            }
+        }
+
+        @Override
+        public Operation readEffect(CausalReader in) {
+            return in.skip(ADD_BULK)
+                    ? new Operation.Add(BulkList.ofNames(BulkEntries.read(BulkForm.MEMBERS, in)))
+                    : super.readEffect(in);
+        }
+
+        /// A large copy is not compared with the set that it replaces.
         @Override
         public boolean leavesAsItIs(Supplier<AddWinsSet> state, Operation effect) {
-            if (!(effect instanceof Operation.Add(var elements))) {
+            if (!(effect instanceof Operation.Add(var elements))
+                    || elements instanceof BulkList && elements.size() > SOME) {
                 return false;
             }
             var set = state.get();

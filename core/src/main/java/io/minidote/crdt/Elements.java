@@ -1,15 +1,14 @@
 package io.minidote.crdt;
 
-import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.crdt.sequence.JoinedElements;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -45,19 +44,10 @@ public final class Elements implements Weighed {
                             : elements.iterator().next();
             return of(only, new int[] {only.length()});
         }
-        var ends = new int[elements.size()];
-        var end = 0;
-        var next = 0;
-        for (var element : elements) {
-            end = Math.addExact(end, element.length());
-            ends[next++] = end;
-        }
-        var joined = new byte[end];
-        next = 0;
-        for (var element : elements) {
-            element.copyTo(joined, ends[next++] - element.length());
-        }
-        return of(Bytes.owning(joined), ends);
+        var joined =
+                JoinedElements.of(
+                        elements instanceof List<Bytes> list ? list : List.copyOf(elements));
+        return of(joined.bytes(), joined.ends());
     }
 
     private static Elements of(Bytes bytes, int[] ends) {
@@ -151,19 +141,7 @@ public final class Elements implements Weighed {
 
     /// The elements, each of which is made when it is read.
     List<Bytes> view() {
-        return size() == 1
-                ? List.of(bytes)
-                : new AbstractList<>() {
-                    @Override
-                    public Bytes get(int index) {
-                        return Elements.this.get(index);
-                    }
-
-                    @Override
-                    public int size() {
-                        return Elements.this.size();
-                    }
-                };
+        return size() == 1 ? List.of(bytes) : new JoinedElements(bytes, ends);
     }
 
     @Override
@@ -236,12 +214,19 @@ public final class Elements implements Weighed {
 
     private static Elements readSeveral(CausalReader in, int count) {
         var ends = new int[count];
-        var joined = new ByteWriter();
-        for (var i = 0; i < count; i++) {
-            joined.writeRaw(in.readBytes());
-            ends[i] = joined.length();
+        var first = in.position();
+        for (int i = 0, end = 0; i < count; i++) {
+            var from = in.skipToEnd();
+            end += in.position() - from;
+            ends[i] = end;
         }
-        return of(joined.toBytes(), ends);
+        var joined = new byte[ends[count - 1]];
+        in.returnTo(first);
+        for (var i = 0; i < count; i++) {
+            var from = in.skipToEnd();
+            in.all().copyTo(from, in.position(), joined, ends[i] - (in.position() - from));
+        }
+        return of(Bytes.owning(joined), ends);
     }
 
     @Override

@@ -5,12 +5,17 @@ import io.minidote.base.Capability;
 import io.minidote.clock.CausalReader;
 import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
+import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.BulkEntries;
+import io.minidote.crdt.entries.BulkForm;
+import io.minidote.crdt.entries.BulkList;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// The assignment of several strings in a map as one change. Each string has the result of an
 /// assignment of its own; all share one dot.
@@ -21,6 +26,8 @@ public final class FieldAssignments {
 
     private static final Comparator<Map.Entry<Bytes, Bytes>> BY_NAME =
             (one, other) -> one.getKey().compareTo(other.getKey());
+
+    private static final BulkForm BULK = BulkForm.strings(DataTypes.number(StringValue.TYPE));
 
     private FieldAssignments() {}
 
@@ -35,7 +42,9 @@ public final class FieldAssignments {
     }
 
     static void pieces(RecursiveResetMap map, Pieces.Sink sink) {
-        if (sink.takesAllVerbs() && map.onlyStrings()) {
+        if (sink.takesAllVerbs() && Capability.BULK_VALUES.isIn(sink.level())) {
+            copy(map.fields(), sink);
+        } else if (sink.takesAllVerbs() && map.onlyStrings()) {
             var words = new ArrayList<Bytes>(2 * map.size());
             map.forEach(
                     StringValue.TYPE,
@@ -49,8 +58,66 @@ public final class FieldAssignments {
         }
     }
 
+    /// Offers the short strings in bulk, then the long ones. The other objects follow as pieces, so
+    /// each expiry finds its string.
+    private static void copy(Fields fields, Pieces.Sink sink) {
+        var longer = new ArrayList<Map.Entry<Bytes, Bytes>>();
+        var others = new ArrayList<Field<?, ?, ?>>();
+        var bulk =
+                BulkEntries.of(
+                        BULK,
+                        fields.objects(),
+                        fields.dues().hides(),
+                        (field, object) -> {
+                            if (!(object instanceof StringValue string)) {
+                                others.add(field);
+                                return null;
+                            }
+                            return string.exists() && !fields.isHidden(field)
+                                    ? ifShort(field.key(), string.value(), longer)
+                                    : null;
+                        });
+        of(bulk, longer, sink.level()).forEach(sink::offer);
+        others.sort(null);
+        others.forEach(field -> fields.piece(field, sink));
+    }
+
+    /// The value if [BulkEntries] can hold it. Otherwise the string joins the `longer` ones.
+    private static @Nullable Bytes ifShort(
+            Bytes name, Bytes value, List<Map.Entry<Bytes, Bytes>> longer) {
+        if (value.length() <= BulkForm.LONGEST_STRING) {
+            return value;
+        }
+        longer.add(Map.entry(name, value));
+        return null;
+    }
+
+    private static List<Operation> of(
+            BulkEntries bulk, List<Map.Entry<Bytes, Bytes>> longer, int level) {
+        var operations = new ArrayList<Operation>(2);
+        if (bulk.size() > 0) {
+            operations.add(new Operation.Assign(new BulkList<>(bulk, Map::entry)));
+        }
+        operations.addAll(of(longer, level));
+        return operations;
+    }
+
     static List<Operation> operations(Pieces.Verb verb, List<Bytes> all, Pieces.Target target) {
         var words = all.iterator();
+        if (verb == Pieces.Verb.FIELDS
+                && all.size() >= 2 * BulkEntries.FROM
+                && Capability.BULK_VALUES.isIn(target.level())) {
+            var bulk = new BulkEntries.Builder(BULK);
+            var longer = new ArrayList<Map.Entry<Bytes, Bytes>>();
+            while (words.hasNext()) {
+                var name = words.next();
+                var value = ifShort(name, words.next(), longer);
+                if (value != null) {
+                    bulk.add(name, value);
+                }
+            }
+            return of(bulk.build(), longer, target.level());
+        }
         if (verb == Pieces.Verb.FIELDS) {
             var strings = new ArrayList<Map.Entry<Bytes, Bytes>>(all.size() / 2);
             while (words.hasNext()) {
@@ -117,25 +184,70 @@ public final class FieldAssignments {
                 .toList();
     }
 
-    static Effect prepare(Operation.Assign assign, Fields fields) {
-        var effects = new Field.Effect<?, ?, ?>[assign.strings().size()];
+    static Effect prepare(Operation.Assign assign, Fields fields, int level) {
+        var strings = assign.strings();
+        if (strings instanceof BulkList<?> list) {
+            // A bulk effect names no increments that its issuer has seen.
+            if (Capability.BULK_VALUES.isIn(level)
+                    && (fields.strings() == 0 || !fields.objects().resets().needsNames())) {
+                return effect(list.bulk());
+            }
+            strings = ordered(strings);
+        }
+        var effects = new Field.Effect<?, ?, ?>[strings.size()];
         for (var i = 0; i < effects.length; i++) {
-            var string = assign.strings().get(i);
+            var string = strings.get(i);
             var field = field(string);
             effects[i] = new Field.Effect<>(field, fields.get(field).assigning(string.getValue()));
         }
         return new Effect.Assign(List.of(effects));
     }
 
+    private static Effect effect(BulkEntries bulk) {
+        return new Effect.Assign(
+                new BulkList<Field.Effect<?, ?, ?>>(
+                        bulk,
+                        (name, value) ->
+                                new Field.Effect<>(
+                                        new Field<>(name, StringValue.TYPE), assigning(value))));
+    }
+
+    private static StringValue.Effect assigning(Bytes value) {
+        return new StringValue.Effect.Assign(value, List.of());
+    }
+
+    /// Bulk entries are not adopted beside a deletion that may win over one of them.
+    static Fields apply(List<Field.Effect<?, ?, ?>> assignments, Fields fields, Stamp stamp) {
+        if (!(assignments instanceof BulkList<?> list)
+                || !list.bulk().outweighs(fields.objects())
+                || !fields.deletedBeyond(stamp.seen()).isEmpty()) {
+            return fields.apply(assignments, stamp);
+        }
+        var adopted = list.bulk().adopt(Fields.NONE.objects(), stamp);
+        return list.bulk()
+                .restore(
+                        fields.objects(),
+                        adopted,
+                        (_, before, value) -> ((StringValue) before).apply(assigning(value), stamp),
+                        new Fields(adopted, adopted.size(), adopted.size(), Fields.NONE.dues()),
+                        FieldEditor::change);
+    }
+
     /// See [StringValue#undoes].
     static boolean undoes(Operation.Assign assign, Field.Effect<?, ?, ?> earlier) {
         return earlier.effect() instanceof StringValue.Effect effect
                 && !(effect instanceof StringValue.Effect.Reset)
-                && Collections.binarySearch(
-                                assign.strings(),
-                                Map.entry(earlier.field().key(), Bytes.EMPTY),
-                                BY_NAME)
-                        >= 0;
+                && has(assign.strings(), earlier.field().key());
+    }
+
+    private static boolean has(List<Map.Entry<Bytes, Bytes>> strings, Bytes name) {
+        return strings instanceof BulkList<?> list
+                ? list.bulk().find(name) != null
+                : Collections.binarySearch(strings, Map.entry(name, Bytes.EMPTY), BY_NAME) >= 0;
+    }
+
+    static Effect readBulk(CausalReader in) {
+        return effect(BulkEntries.read(BULK, in));
     }
 
     static Field.Effect<?, ?, ?> read(CausalReader in) {

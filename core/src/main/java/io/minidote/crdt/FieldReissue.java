@@ -30,11 +30,18 @@ final class FieldReissue {
         return switch (effect) {
             case Effect.Update(var update) ->
                     each(List.of(update), all -> new Effect.Update(all.getFirst()));
-            case Effect.Assign(var all) -> each(all, Effect.Assign::new);
+            case Effect.Assign(var all) -> each(byField(all), Effect.Assign::new);
             case Effect.Remove(var all) -> each(all, Effect.Remove::new);
             case Effect.Clear(var named) -> clear(named, false);
             case Effect.ClearWithLives(var named) -> clear(named, true);
         };
+    }
+
+    /// The assignments of a bulk effect are in another order.
+    private static List<Field.Effect<?, ?, ?>> byField(List<Field.Effect<?, ?, ?>> effects) {
+        var sorted = new ArrayList<>(effects);
+        sorted.sort((one, other) -> one.field().compareTo(other.field()));
+        return sorted;
     }
 
     private <E> Prepared<E> each(

@@ -531,7 +531,7 @@ record Fields(
                 });
     }
 
-    private <S extends Crdt<S, O, E>, O, E> void piece(Field<S, O, E> field, Pieces.Sink sink) {
+    <S extends Crdt<S, O, E>, O, E> void piece(Field<S, O, E> field, Pieces.Sink sink) {
         sink.add(field, seen(field));
     }
 

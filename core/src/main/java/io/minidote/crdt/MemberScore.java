@@ -2,6 +2,7 @@ package io.minidote.crdt;
 
 import io.minidote.base.ByteRange;
 import io.minidote.base.Bytes;
+import io.minidote.base.TreeEntry;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -45,6 +46,11 @@ record MemberScore(Adjusted<Given> adjusted, double shown) implements Weighed {
         return adjusted.totals().isEmpty()
                 ? shown.value().number()
                 : Sums.toDouble(ConcurrentScores.number(adjusted, shown));
+    }
+
+    /// Whether an entry is a single add without increases.
+    static boolean isPlain(TreeEntry entry) {
+        return entry.leaf().at(entry.valueFrom()) != 0;
     }
 
     MemberScore foldTotals(TotalsFold fold) {

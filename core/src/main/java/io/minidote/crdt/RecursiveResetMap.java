@@ -17,6 +17,7 @@ import io.minidote.crdt.dots.DotFun;
 import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.TotalsFold;
+import io.minidote.crdt.entries.BulkList;
 import io.minidote.crdt.entries.EntryCursor;
 import io.minidote.crdt.entries.EntryUndo;
 import java.util.ArrayList;
@@ -66,7 +67,9 @@ public record RecursiveResetMap(Fields fields)
         /// @param strings one or more names with their values; of equal names the last one counts
         record Assign(List<Map.Entry<Bytes, Bytes>> strings) implements Operation {
             public Assign {
-                strings = FieldAssignments.ordered(NullCheck.of(strings, "strings"));
+                if (!(strings instanceof BulkList)) {
+                    strings = FieldAssignments.ordered(NullCheck.of(strings, "strings"));
+                }
             }
         }
 
@@ -107,10 +110,11 @@ public record RecursiveResetMap(Fields fields)
 
         record Update(Field.Effect<?, ?, ?> effect) implements Effect {}
 
-        /// @param assignments one or more assignments, each of another field, in their order
+        /// @param assignments one or more assignments, each of another field. They are in the order
+        ///   of their fields, unless they are a [BulkList]
         record Assign(List<Field.Effect<?, ?, ?>> assignments) implements Effect {
             public Assign {
-                assignments = List.copyOf(assignments);
+                assignments = LazyList.copyOf(assignments);
             }
         }
 
@@ -336,7 +340,8 @@ public record RecursiveResetMap(Fields fields)
     public Prepared<Effect> prepare(Operation operation, ReplicaId self) {
         return switch (operation) {
             case Operation.Update(var change) -> prepare(change, self);
-            case Operation.Assign assign -> Prepared.as(FieldAssignments.prepare(assign, fields));
+            case Operation.Assign assign ->
+                    Prepared.as(FieldAssignments.prepare(assign, fields, 0));
             case Operation.Remove(var gone) -> reset(withLives(gone), self);
             case Operation.Reset() -> reset(fields.living(), self);
             case Operation.ResetWithLives() ->
@@ -363,6 +368,9 @@ public record RecursiveResetMap(Fields fields)
 
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self, int level) {
+        if (operation instanceof Operation.Assign assign) {
+            return Prepared.as(FieldAssignments.prepare(assign, fields, level));
+        }
         var removal = operation instanceof Operation.Leave leave ? leave.removal() : operation;
         if (!(removal instanceof Operation.Reset)
                 || !Capability.SHORT_REMOVALS.isIn(level)
@@ -525,7 +533,7 @@ public record RecursiveResetMap(Fields fields)
         return new RecursiveResetMap(
                 switch (effect) {
                     case Effect.Update(var update) -> fields.apply(List.of(update), stamp);
-                    case Effect.Assign(var all) -> fields.apply(all, stamp);
+                    case Effect.Assign(var all) -> FieldAssignments.apply(all, fields, stamp);
                     case Effect.Remove(var resets) -> fields.apply(resets, stamp);
                     case Effect.Clear(var resets) -> new FieldResets(fields).clear(resets, stamp);
                     case Effect.ClearWithLives(var resets) ->
@@ -589,8 +597,8 @@ public record RecursiveResetMap(Fields fields)
             return List.of();
         }
         var beaten = new ArrayList<Beaten>();
-        for (var i = 0; i < all.size(); i++) {
-            beaten.addAll(fields.beaten(all.get(i)));
+        for (var each : all) {
+            beaten.addAll(fields.beaten(each));
         }
         return beaten;
     }

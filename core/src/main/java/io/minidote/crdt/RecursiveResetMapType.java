@@ -9,6 +9,7 @@ import io.minidote.crdt.RecursiveResetMap.Effect;
 import io.minidote.crdt.RecursiveResetMap.Operation;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.TotalsFold;
+import io.minidote.crdt.entries.BulkList;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.List;
@@ -22,6 +23,7 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     private static final int CLEAR = 3;
     private static final int ASSIGN = 4;
     private static final int CLEAR_WITH_LIVES = 5;
+    private static final int ASSIGN_BULK = 6;
 
     RecursiveResetMapType() {
         super(
@@ -69,6 +71,7 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     @Override
     public List<Operation> split(Operation operation) {
         return operation instanceof Operation.Assign assign
+                        && !(assign.strings() instanceof BulkList)
                 ? FieldAssignments.split(assign, List::of)
                 : List.of();
     }
@@ -77,6 +80,7 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
     public int effectLevel(Effect effect) {
         return switch (effect) {
             case Effect.Update(var update) -> Fields.level(update);
+            case Effect.Assign(BulkList<?> _) -> Capability.BULK_VALUES.level();
             case Effect.Assign _ -> Capability.FIELD_ASSIGNMENTS.level();
             case Effect.Clear _ -> Capability.SHORT_REMOVALS.level();
             case Effect.ClearWithLives _ -> Capability.RESETS_WITH_LIVES.level();
@@ -97,6 +101,10 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
                 out.writeByte(UPDATE);
                 Field.writeEffect(update, out);
             }
+            case Effect.Assign(BulkList<?> all) -> {
+                out.writeByte(ASSIGN_BULK);
+                all.bulk().write(out);
+            }
             case Effect.Assign(var all) -> write(ASSIGN, all, out);
             case Effect.Remove(var resets) -> write(REMOVE, resets, out);
             case Effect.Clear(var resets) -> write(CLEAR, resets, out);
@@ -114,7 +122,10 @@ final class RecursiveResetMapType extends DeclaredType<RecursiveResetMap, Operat
 
     @Override
     public Effect readEffect(CausalReader in) {
-        var kind = Codes.readKind(in, CLEAR_WITH_LIVES);
+        var kind = Codes.readKind(in, ASSIGN_BULK);
+        if (kind == ASSIGN_BULK) {
+            return FieldAssignments.readBulk(in);
+        }
         if (kind == ASSIGN) {
             return new Effect.Assign(
                     in.readAscending("fields", FieldAssignments::read, Field.Effect::field));

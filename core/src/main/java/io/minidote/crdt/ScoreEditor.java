@@ -8,13 +8,20 @@ import io.minidote.clock.VectorClock;
 import io.minidote.crdt.ScoredSet.Effect;
 import io.minidote.crdt.ScoredSet.Given;
 import io.minidote.crdt.ScoredSet.Operation;
+import io.minidote.crdt.ScoredSet.Score;
+import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.crdt.ScoredSet.Seen;
 import io.minidote.crdt.dots.Adjusted;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.entries.BulkEntries;
+import io.minidote.crdt.entries.BulkForm;
+import io.minidote.crdt.entries.BulkList;
+import io.minidote.crdt.entries.BulkMap;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryUndo;
 import io.minidote.crdt.entries.HidingReset;
 import io.minidote.crdt.entries.RankEntries;
+import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -207,6 +214,73 @@ final class ScoreEditor {
         return changed.size() == 0
                 ? ScoredSet.EMPTY
                 : new ScoredSet(changed, buildRanks(changed.tree()));
+    }
+
+    /// The adds of a [ScoredSet] whose members are [BulkEntries].
+    static final class Bulk {
+
+        private Bulk() {}
+
+        private static Bytes value(double score) {
+            return Bytes.owning(
+                    ByteBuffer.allocate(Double.BYTES).putDouble(new Score(score).number()).array());
+        }
+
+        private static double number(Bytes bytes, int end) {
+            return Double.longBitsToDouble(Long.reverseBytes(bytes.word(end - Double.BYTES)));
+        }
+
+        private static Score score(Bytes value) {
+            return new Score(number(value, Double.BYTES));
+        }
+
+        static Operation.Add add(List<Scored> members) {
+            if (members.size() < BulkEntries.FROM) {
+                var scores = new LinkedHashMap<Bytes, Score>();
+                members.forEach(each -> scores.put(each.member(), new Score(each.score())));
+                return new Operation.Add(scores);
+            }
+            var all = new BulkEntries.Builder(BulkForm.SCORES);
+            members.forEach(each -> all.add(each.member(), value(each.score())));
+            return new Operation.Add(new BulkMap<>(all.build(), Bulk::score));
+        }
+
+        /// The add that copies a set. The copy shares its [RankEntries].
+        static Operation.Add copy(ScoredSet set) {
+            var bulk =
+                    BulkEntries.of(
+                            BulkForm.SCORES,
+                            set.members(),
+                            false,
+                            (_, score) -> score.exists() ? value(score.shown()) : null);
+            var _ = bulk.index(_ -> set.ranks());
+            return new Operation.Add(new BulkMap<>(bulk, Bulk::score));
+        }
+
+        static Effect effect(BulkEntries bulk) {
+            return new Effect.Add(
+                    new BulkList<>(
+                            bulk,
+                            (member, value) ->
+                                    new ScoredSet.Added(member, score(value), List.of())));
+        }
+
+        static ScoredSet adopt(ScoredSet earlier, BulkEntries bulk, Stamp stamp) {
+            var adopted = bulk.adopt(ScoredSet.EMPTY.members(), stamp);
+            var ranks =
+                    bulk.index(members ->
+                            RankEntries.of(
+                                    members,
+                                    entry -> Ranking.order(number(entry.leaf(), entry.valueTo()))));
+            return bulk.restore(
+                    earlier.members(),
+                    adopted,
+                    (_, before, value) ->
+                            MemberScore.of(
+                                    before.adjusted().assign(score(value), List.of(), stamp)),
+                    new ScoredSet(adopted, ranks),
+                    ScoreEditor::changeAll);
+        }
     }
 
     /// The members of a [ScoredSet] as [EntryUndo].

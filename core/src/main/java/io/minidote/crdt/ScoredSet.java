@@ -19,6 +19,8 @@ import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.crdt.dots.Sums;
 import io.minidote.crdt.dots.TotalsFold;
+import io.minidote.crdt.entries.BulkList;
+import io.minidote.crdt.entries.BulkMap;
 import io.minidote.crdt.entries.EntryCursor;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryUndo;
@@ -124,9 +126,16 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         /// @param scores one or more
         record Add(Map<Bytes, Score> scores) implements Operation {
             public Add {
-                scores =
-                        Collections.unmodifiableMap(
-                                new TreeMap<>(NullCheck.entries(scores, "scores")));
+                if (!(scores instanceof BulkMap)) {
+                    scores =
+                            Collections.unmodifiableMap(
+                                    new TreeMap<>(NullCheck.entries(scores, "scores")));
+                }
+            }
+
+            /// The cheapest add of any number of members. Of equal members the last one counts.
+            public static Add of(List<Scored> members) {
+                return ScoreEditor.Bulk.add(members);
             }
         }
 
@@ -170,7 +179,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
         /// @param members one or more, each once
         record Add(List<Added> members) implements Effect {
             public Add {
-                members = List.copyOf(members);
+                members = LazyList.copyOf(members);
             }
         }
 
@@ -319,6 +328,11 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     @Override
     public Prepared<Effect> prepare(Operation operation, ReplicaId self, int level) {
         return switch (operation) {
+            case Operation.Add(BulkMap<Score> scores) ->
+                    // A bulk effect names no increases that its issuer has seen.
+                    Capability.BULK_VALUES.isIn(level) && !(exists() && scansToReset(level))
+                            ? Prepared.as(ScoreEditor.Bulk.effect(scores.bulk()))
+                            : prepare(new Operation.Add(new LinkedHashMap<>(scores)), self, level);
             case Operation.Add(var scores) -> {
                 var added = new ArrayList<Added>(scores.size());
                 scores.forEach((member, score) ->
@@ -454,6 +468,9 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     public ScoredSet apply(Effect effect, Stamp stamp) {
         var editor = new ScoreEditor(this);
         switch (effect) {
+            case Effect.Add(BulkList<Added> added) when added.bulk().outweighs(members) -> {
+                return ScoreEditor.Bulk.adopt(this, added.bulk(), stamp);
+            }
             case Effect.Add(var added) -> {
                 for (var each : added) {
                     editor.change(
@@ -534,7 +551,14 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
     @Override
     public List<Beaten> beaten(Effect effect) {
         var beaten = new ArrayList<Beaten>();
-        if (effect instanceof Effect.Add(var added)) {
+        if (effect instanceof Effect.Add(BulkList<Added> added)
+                && added.size() >= members.size() / 8) {
+            for (var at = members.tree().at(0); at.hasEntry(); at.next()) {
+                if (!MemberScore.isPlain(at) && added.bulk().find(at.name()) != null) {
+                    beaten.addAll(beaten(at.name()));
+                }
+            }
+        } else if (effect instanceof Effect.Add(var added)) {
             for (var each : added) {
                 beaten.addAll(beaten(each.member()));
             }

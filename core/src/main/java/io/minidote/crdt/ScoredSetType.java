@@ -23,6 +23,9 @@ import io.minidote.crdt.ScoredSet.Seen;
 import io.minidote.crdt.dots.Codes;
 import io.minidote.crdt.dots.OriginTotals;
 import io.minidote.crdt.dots.TotalsFold;
+import io.minidote.crdt.entries.BulkEntries;
+import io.minidote.crdt.entries.BulkForm;
+import io.minidote.crdt.entries.BulkList;
 import io.minidote.crdt.entries.EntryImage;
 import io.minidote.crdt.entries.EntryMap;
 import io.minidote.crdt.entries.EntryReader;
@@ -30,6 +33,7 @@ import io.minidote.crdt.entries.RankEntries;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -49,6 +53,7 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     private static final int RESET = 4;
     private static final int ADD_IF = 5;
     private static final int RETAIN = 6;
+    private static final int ADD_BULK = 7;
 
     /// Prefix of a score that was given under a condition; the number of the condition is added to
     /// it. These bits are a NaN, and no score is a NaN.
@@ -67,12 +72,8 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     /// Each word is a score followed by its member.
     private static void pieces(ScoredSet set, Pieces.Sink sink) {
-        if (sink.takesAllVerbs()) {
-            var scores = new TreeMap<Bytes, Score>();
-            set.ranking().forEach(each -> scores.put(each.member(), new Score(each.score())));
-            if (sink.offer(new Operation.Add(scores))) {
-                return;
-            }
+        if (sink.takesAllVerbs() && sink.offer(ScoreEditor.Bulk.copy(set))) {
+            return;
         }
         sink.addAll(
                 Iterators.map(
@@ -90,13 +91,15 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
             Pieces.Verb verb, List<Bytes> words, Pieces.Target target) {
         var isJoined = verb == Pieces.Verb.ADD;
         Pieces.require(isJoined || verb == Pieces.Verb.SCORES);
-        var scores = new TreeMap<Bytes, Score>();
+        var members = new ArrayList<ScoredSet.Scored>(words.size());
         for (var each = Pieces.some(words).iterator(); each.hasNext(); ) {
             var word = each.next();
-            var score = new Score((isJoined ? word : each.next()).asBuffer().getDouble(0));
-            scores.put(isJoined ? word.slice(Double.BYTES, word.length()) : word, score);
+            var score = (isJoined ? word : each.next()).asBuffer().getDouble(0);
+            members.add(
+                    new ScoredSet.Scored(
+                            score, isJoined ? word.slice(Double.BYTES, word.length()) : word));
         }
-        return List.of(new Operation.Add(scores));
+        return List.of(Operation.Add.of(members));
     }
 
     @Override
@@ -198,9 +201,12 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     @Override
     public int effectLevel(Effect effect) {
-        return effect instanceof Effect.Retain
-                ? Capability.SHORT_REMOVALS.level()
-                : effect instanceof Effect.AddIf ? Capability.EXTENDED_DATA.level() : 0;
+        return switch (effect) {
+            case Effect.Add(BulkList<Added> _) -> Capability.BULK_VALUES.level();
+            case Effect.Retain _ -> Capability.SHORT_REMOVALS.level();
+            case Effect.AddIf _ -> Capability.EXTENDED_DATA.level();
+            default -> 0;
+        };
     }
 
     @Override
@@ -223,6 +229,10 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
     @Override
     public void writeEffect(Effect effect, CausalWriter out) {
         switch (effect) {
+            case Effect.Add(BulkList<Added> members) -> {
+                out.writeByte(ADD_BULK);
+                members.bulk().write(out);
+            }
             case Effect.Add(var members) -> {
                 out.writeByte(ADD);
                 out.writeVarint(members.size());
@@ -267,7 +277,8 @@ final class ScoredSetType extends DeclaredType<ScoredSet, Operation, Effect> {
 
     @Override
     public Effect readEffect(CausalReader in) {
-        return switch (Codes.readKind(in, RETAIN)) {
+        return switch (Codes.readKind(in, ADD_BULK)) {
+            case ADD_BULK -> ScoreEditor.Bulk.effect(BulkEntries.read(BulkForm.SCORES, in));
             case ADD ->
                     new Effect.Add(
                             in.readAscending("members", ScoredSetType::readAdded, Added::member));

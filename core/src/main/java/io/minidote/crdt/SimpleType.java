@@ -79,7 +79,7 @@ abstract class SimpleType<S extends Crdt<S, O, O>, O> extends DeclaredType<S, O,
     }
 
     @Override
-    public final void writeEffect(O effect, CausalWriter out) {
+    public void writeEffect(O effect, CausalWriter out) {
         var index = 0;
         while (kinds.get(index).form != effect.getClass()) {
             index++;
@@ -89,7 +89,7 @@ abstract class SimpleType<S extends Crdt<S, O, O>, O> extends DeclaredType<S, O,
     }
 
     @Override
-    public final O readEffect(CausalReader in) {
+    public O readEffect(CausalReader in) {
         return kinds.get(Codes.readKind(in, kinds.size()) - 1).reader.apply(in);
     }
 }

@@ -118,7 +118,7 @@ final class ExpiryRules {
         var drafts = key.drafts;
         if (!wasBegun) {
             if (isOver(key) && Slot.expires(type)) {
-                var onNothing = type.empty().prepare(operation, self());
+                var onNothing = type.empty().prepare(operation, self(), keys.level());
                 if (!(onNothing instanceof Prepared.Effect<E>)) {
                     return onNothing; // for example, a reset has no content to remove
                 }

@@ -5,6 +5,7 @@ import io.minidote.base.LongSet;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.entries.BulkList;
 import io.minidote.state.Location;
 import java.util.ArrayList;
 import java.util.List;
@@ -110,6 +111,10 @@ public final class NewNames {
                 || effect instanceof RecursiveResetMap.Effect.ClearWithLives) {
             noteUnnamedFields(key);
             return;
+        }
+        if (effect instanceof RecursiveResetMap.Effect.Assign(BulkList<?> _)
+                && (has(name(Location.of(key))) || hasGone(allFields(Location.of(key))))) {
+            return; // it removes no field, and none of its fields counts as new
         }
         var replaces =
                 before.hasAsMany(after)

@@ -5,6 +5,7 @@ import io.minidote.budget.Price;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Elements;
+import io.minidote.crdt.entries.BulkEntries;
 import java.util.List;
 
 /// The size of the changes of one request, measured before the writer runs them.
@@ -43,6 +44,9 @@ public final class ChangeSize {
         } else if (element instanceof Elements elements) {
             bytes += elements.weight();
             longest = Math.max(longest, elements.longest());
+        } else if (element instanceof BulkEntries.Shown shown) {
+            elements += shown.bulk().size();
+            bytes += shown.bulk().bytes();
         } else if (element instanceof DataType<?, ?, ?> type) {
             DataTypes.demandListed(type);
         }

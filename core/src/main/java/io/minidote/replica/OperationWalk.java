@@ -6,6 +6,7 @@ import io.minidote.base.NullCheck;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Elements;
 import io.minidote.crdt.Registers;
+import io.minidote.crdt.entries.BulkEntries;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
@@ -32,11 +33,12 @@ public final class OperationWalk {
 
     private OperationWalk() {}
 
-    /// Passes `item` to `action`, then everything in it, in a fixed order.
+    /// Passes `item` to `action`, then everything in it, in a fixed order. [BulkEntries] are one
+    /// item. Only the node itself makes them, so none gets a fingerprint.
     public static void forEach(Object item, Consumer<Object> action) {
         action.accept(item);
         switch (item) {
-            case Bytes _ -> {}
+            case Bytes _, BulkEntries.Shown _ -> {}
             case Record _ ->
                     COMPONENTS
                             .get(item.getClass())

@@ -148,7 +148,7 @@ class FieldAssignmentsTest {
                                 Map.entry(Bytes.of("y"), Bytes.EMPTY)));
         var map =
                 RecursiveResetMap.EMPTY
-                        .apply(FieldAssignments.prepare(other, Fields.NONE), stamp(0))
+                        .apply(FieldAssignments.prepare(other, Fields.NONE, 0), stamp(0))
                         .apply(effect(), stamp(1));
         assertThat(map.beaten(effect())).hasSize(2).isEqualTo(map.beaten());
     }

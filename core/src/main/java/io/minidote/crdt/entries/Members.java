@@ -99,6 +99,22 @@ public final class Members implements Weighed {
         return of(editor);
     }
 
+    /// Gives members the dot of an add, in place of the dots that it has seen.
+    public Members add(List<Bytes> members, Stamp stamp) {
+        UnaryOperator<DotSet> add = dots -> dots.without(stamp::saw).with(stamp.dot());
+        if (!(members instanceof BulkList<?> list) || !list.bulk().outweighs(entries)) {
+            return change(members, add);
+        }
+        var adopted = list.bulk().adopt(EMPTY.entries, stamp);
+        return list.bulk()
+                .restore(
+                        entries,
+                        adopted,
+                        (_, dots, _) -> add.apply(dots),
+                        of(adopted),
+                        Members::with);
+    }
+
     private static void put(
             EntryMap.Editor<Bytes, DotSet> editor, Bytes member, DotSet before, DotSet after) {
         if (!after.equals(before)) {

@@ -5,9 +5,11 @@ import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
+import io.minidote.base.TreeAppender;
 import io.minidote.base.TreeEntry;
 import io.minidote.base.TreeLoader;
 import java.nio.ByteBuffer;
+import java.util.function.ToLongFunction;
 
 /// The entries in a sorted set's tree of scores. A long member is not stored there a second time:
 /// its entry refers to the tree of members.
@@ -97,6 +99,23 @@ public final class RankEntries {
             }
         }
         return low;
+    }
+
+    /// The tree for members that all exist.
+    ///
+    /// @param order gives that of a member's score
+    public static ByteTree of(ByteTree members, ToLongFunction<TreeEntry> order) {
+        var all = new TreeAppender(ByteTree.EMPTY);
+        for (var at = members.at(0); at.hasEntry(); at.next()) {
+            if (at.valueFrom() - at.nameFrom() >= PREFIX) {
+                var loader = new Loader(members.size());
+                members.forEachByName(
+                        each -> loader.add(each.name(), true, order.applyAsLong(each)));
+                return loader.build();
+            }
+            all.begin(order.applyAsLong(at), at.leaf(), at.nameFrom(), at.valueFrom(), 0);
+        }
+        return all.sort();
     }
 
     /// Builds the tree from all entries of the members, in the order of their names.

@@ -62,6 +62,18 @@ final class Cells {
         return Bytes.owning(made);
     }
 
+    /// The elements from `from` up to, not including, `to`.
+    static Bytes of(JoinedElements elements, int from, int to) {
+        var begin = elements.start(from);
+        var end = elements.start(to);
+        var made = new byte[end - begin + POSITION * (to - from - 1)];
+        elements.bytes().copyTo(begin, end, made, 0);
+        for (var i = from + 1; i < to; i++) {
+            putStart(made, to - from, i - from, elements.start(i) - begin);
+        }
+        return Bytes.owning(made);
+    }
+
     /// Replaces the cells from `from` up to, not including, `to` by the `more` cells of `added`.
     static Bytes splice(Bytes cells, int count, int from, int to, Bytes added, int more) {
         if (to - from == count) {

@@ -154,7 +154,7 @@ public final class ElementRope extends Rope<ElementRope> {
         return new View(this, from, count);
     }
 
-    private static final class View extends AbstractList<Bytes> {
+    static final class View extends AbstractList<Bytes> {
         private final ElementRope root;
         private final long from;
         private final int count;
@@ -193,6 +193,34 @@ public final class ElementRope extends Rope<ElementRope> {
         @Override
         public List<Bytes> subList(int begin, int end) {
             return new View(root, from + begin, end - begin);
+        }
+
+        boolean isWhole() {
+            return count == root.size;
+        }
+
+        /// All elements of the rope.
+        JoinedElements joined() {
+            var leaves = new ArrayList<ElementRope>();
+            forEachLeaf(root, leaves::add);
+            var length = leaves.stream().mapToLong(each -> each.start(each.size)).sum();
+            var bytes = new byte[Math.toIntExact(length)];
+            var ends = new int[count];
+            var index = 0;
+            for (var each : leaves) {
+                each.copyTo(bytes, ends, index);
+                index += (int) each.size;
+            }
+            return new JoinedElements(Bytes.owning(bytes), ends);
+        }
+    }
+
+    /// Copies the elements of a leaf behind `before` others.
+    private void copyTo(byte[] bytes, int[] ends, int before) {
+        var at = before == 0 ? 0 : ends[before - 1];
+        cells.copyTo(0, start(size), bytes, at);
+        for (var i = 0; i < size; i++) {
+            ends[before + i] = at + start(i + 1L);
         }
     }
 
@@ -278,6 +306,13 @@ public final class ElementRope extends Rope<ElementRope> {
         private ElementRope source = EMPTY;
 
         Builder addAll(List<Bytes> elements) {
+            if (elements instanceof JoinedElements joined && joined.size() > MOST_BYTES) {
+                close();
+                for (var from = 0; from < joined.size(); ) {
+                    from = addLeaf(joined, from);
+                }
+                return this;
+            }
             var large = elements instanceof View view && view.root.height > 1 ? view : null;
             for (var element : elements) {
                 if (large != null && large.leaf != source) {
@@ -291,6 +326,19 @@ public final class ElementRope extends Rope<ElementRope> {
                 length += element.length() + Cells.POSITION;
             }
             return this;
+        }
+
+        /// Fills a leaf from an index on, and returns the index behind it.
+        private int addLeaf(JoinedElements elements, int from) {
+            var begin = elements.start(from);
+            var to = from + 1;
+            while (to < elements.size()
+                    && elements.start(to + 1) - begin
+                            <= MOST_BYTES - Cells.POSITION * (to - from)) {
+                to++;
+            }
+            leaves.add(new ElementRope(Cells.of(elements, from, to), to - from));
+            return to;
         }
 
         private void close() {

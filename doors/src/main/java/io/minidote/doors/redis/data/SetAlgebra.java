@@ -4,6 +4,7 @@ import io.minidote.base.ByteTree;
 import io.minidote.base.Bytes;
 import io.minidote.budget.Price;
 import io.minidote.crdt.AddWinsSet;
+import io.minidote.crdt.entries.BulkList;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.ReadContext;
@@ -117,7 +118,7 @@ public final class SetAlgebra {
         return RedisType.update(
                 writing,
                 Sets.KIND.key(request, 1),
-                new AddWinsSet.Operation.Add(members),
+                new AddWinsSet.Operation.Add(BulkList.ofMembers(members)),
                 Answer.number(members.size()));
     }
 

@@ -8,7 +8,6 @@ import io.minidote.crdt.Key;
 import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.ScoredSet.Effect;
 import io.minidote.crdt.ScoredSet.Operation;
-import io.minidote.crdt.ScoredSet.Score;
 import io.minidote.crdt.ScoredSet.Scored;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
@@ -32,7 +31,6 @@ import io.minidote.doors.redis.types.SortedSetKeys;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.function.Function;
 
 /// Commands on sorted sets: objects of the type `sorted_set`.
@@ -367,13 +365,11 @@ public final class SortedSets {
         if (members.isEmpty()) {
             return Answer.ZERO;
         }
-        var scores = new TreeMap<Bytes, Score>();
         Charges.report(Price.LIST, members.size(), 0);
-        members.forEach(each -> scores.put(each.member(), new Score(each.score())));
         return RedisType.update(
                 writing,
                 KIND.key(request, 1),
-                new Operation.Add(scores),
+                Operation.Add.of(members),
                 Answer.number(members.size()));
     }
 
