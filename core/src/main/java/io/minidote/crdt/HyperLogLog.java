@@ -22,6 +22,7 @@ import io.minidote.crdt.registers.Claims;
 import io.minidote.crdt.registers.Ranks;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -114,7 +115,7 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
                     new HyperLogLog(
                             adds.plus(Sums.ZERO, begins, stamp.dot()),
                             registers.with(added),
-                            open.with(added.allClaims(), stamp));
+                            open.with(added.asAdded(), stamp));
             case Effect.Reset(var seen) ->
                     of(adds.without(seen, stamp), Registers.NONE, open.without(stamp::saw));
         };
@@ -318,7 +319,8 @@ public record HyperLogLog(OriginTotals adds, Registers registers, Claims open)
             return new HyperLogLog(
                     OriginTotals.read(image.item(), Codes.Sum.WHOLE),
                     Registers.read(image.item()),
-                    Claims.readImage(image));
+                    Claims.readImage(
+                            image, claims -> Registers.of(Arrays.stream(claims)).asAdded()));
         }
 
         /// Each use decodes all claims, so only about a hundred are kept as bytes.

@@ -12,6 +12,7 @@ import io.minidote.base.Bytes;
 import io.minidote.base.Weighed;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
+import io.minidote.crdt.registers.AddedClaims;
 import io.minidote.crdt.registers.Estimate;
 import java.util.Arrays;
 import java.util.Collection;
@@ -35,6 +36,9 @@ public final class Registers implements Weighed {
 
     /// Number of registers in a page. A change copies one page.
     private static final int PAGE = 256;
+
+    /// A binary search for a claim takes about as long as passing this many.
+    private static final int SEARCH_STEPS = 16;
 
     /// The claims in ascending order, one for each register that has a rank; empty if there are
     /// more than [#MOST_CLAIMS].
@@ -118,7 +122,7 @@ public final class Registers implements Weighed {
     }
 
     /// The array must not be changed.
-    int[] allClaims() {
+    private int[] allClaims() {
         if (!hasRanks()) {
             return claims;
         }
@@ -130,6 +134,33 @@ public final class Registers implements Weighed {
             size += Integer.signum(rank);
         }
         return all;
+    }
+
+    /// The same claims for the log of adds.
+    AddedClaims asAdded() {
+        return new Added(this);
+    }
+
+    private record Added(Registers registers) implements AddedClaims {
+        @Override
+        public int size() {
+            return registers.size();
+        }
+
+        @Override
+        public int[] toArray() {
+            return registers.allClaims();
+        }
+
+        @Override
+        public boolean covers(AddedClaims others) {
+            return others instanceof Added(var lower) && registers.covers(lower);
+        }
+
+        @Override
+        public long weight() {
+            return Weighed.object(4) + registers.weight();
+        }
     }
 
     private int size() {
@@ -147,8 +178,45 @@ public final class Registers implements Weighed {
 
     /// Whether no register of `others` is higher.
     boolean covers(Registers others) {
-        for (var claim : others.allClaims()) {
+        if (size() < others.size()) {
+            return false;
+        }
+        if (others.hasRanks()) {
+            for (var number = 0; number < pages.length; number++) {
+                if (!covers(pages[number], others.pages[number])) {
+                    return false;
+                }
+            }
+            return true;
+        }
+        if (!hasRanks() && others.claims.length > claims.length / SEARCH_STEPS) {
+            return covers(claims, others.claims);
+        }
+        for (var claim : others.claims) {
             if (rankOf(register(claim)) < rank(claim)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean covers(byte[] page, byte[] other) {
+        var differs = Arrays.mismatch(page, other);
+        for (var i = differs; i >= 0 && i < PAGE; i++) {
+            if (page[i] < other[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean covers(int[] claims, int[] others) {
+        var at = 0;
+        for (var claim : others) {
+            while (at < claims.length && claims[at] < claim) {
+                at++;
+            }
+            if (at == claims.length || register(claims[at]) != register(claim)) {
                 return false;
             }
         }
@@ -160,11 +228,11 @@ public final class Registers implements Weighed {
         if (size() < others.size()) {
             return others.with(this);
         }
-        if (others.hasRanks()) {
-            return withPages(others.pages);
-        }
         if (covers(others)) {
             return this;
+        }
+        if (others.hasRanks()) {
+            return withPages(others.pages);
         }
         return hasRanks() ? raised(others.claims) : merged(others.claims);
     }

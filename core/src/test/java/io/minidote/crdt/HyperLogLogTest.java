@@ -170,10 +170,15 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
                 var dot = new Dot(origins.get(at), seen.get(origins.get(at)) + 1);
                 clocks.set(at, seen.with(dot));
                 var claim = Ranks.claim(random.nextInt(3), 1 + random.nextInt(4));
+                var others = seed % 3 == 0 ? 64 + random.nextInt(2) : 0; // as a merge has them
+                var claims =
+                        IntStream.concat(
+                                IntStream.of(claim),
+                                IntStream.range(0, others).map(each -> Ranks.claim(each, 2)));
                 var effect =
                         random.nextInt(12) == 0
                                 ? new Effect.Reset(List.of())
-                                : new Effect.Add(Registers.of(IntStream.of(claim)), false);
+                                : new Effect.Add(Registers.of(claims), false);
                 var stamp = new Stamp(dot, dot, seen, HybridTime.ZERO);
                 logged = logged.apply(effect, stamp);
                 indexed = indexed.apply(effect, stamp).packed();
@@ -202,6 +207,20 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
         assertThat(settled.open()).isEqualTo(Claims.NONE);
         assertThat(settled.value()).isEqualTo(state.value());
         assertThat(settled.weight()).isLessThan(18_500);
+    }
+
+    /// A log beyond its limit would move to the index, which takes milliseconds for each merge.
+    @Test
+    void repeatedMergesOfGrowingRegistersTakeTheMemoryOfOne() {
+        var source = Registers.of(elements(0, 20_000));
+        var state = HyperLogLog.EMPTY;
+        for (var i = 1; i <= 200; i++) {
+            source = source.with(Registers.of(elements(20_000 + i, 20_001 + i)));
+            state = with(state, i, new Operation.Merge(source));
+            assertThat(state.open().weight()).isLessThan(2 * source.weight());
+        }
+        assertThat(state.registers()).isEqualTo(source);
+        assertThat(state.closed()).isEqualTo(Registers.NONE);
     }
 
     @Test

@@ -58,6 +58,15 @@ class RegistersTest {
             var higher = new TreeMap<>(one);
             other.forEach((register, rank) -> higher.merge(register, rank, Math::max));
             assertThat(registers(one).with(registers(other))).isEqualTo(registers(higher));
+            assertThat(registers(one).covers(registers(other))).isEqualTo(higher.equals(one));
+            assertThat(registers(higher).covers(registers(other))).isTrue();
+            if (!other.isEmpty()) {
+                var lowered = new TreeMap<>(higher);
+                var last = other.lastEntry();
+                lowered.compute(
+                        last.getKey(), (_, _) -> last.getValue() > 1 ? last.getValue() - 1 : null);
+                assertThat(registers(lowered).covers(registers(other))).isFalse();
+            }
             var above = new TreeMap<>(one);
             other.forEach((register, rank) ->
                     above.computeIfPresent(register, (_, own) -> own > rank ? own : null));
@@ -75,7 +84,7 @@ class RegistersTest {
 
     private static TreeMap<Integer, Integer> any(Random random) {
         var ranks = new TreeMap<Integer, Integer>();
-        var most = List.of(0, 3, 4_000, 20_000).get(random.nextInt(4));
+        var most = List.of(0, 3, 900, 4_000, 20_000).get(random.nextInt(5));
         for (var i = 0; i < most; i++) {
             ranks.put(random.nextInt(Registers.COUNT), 1 + random.nextInt(Ranks.HIGHEST));
         }

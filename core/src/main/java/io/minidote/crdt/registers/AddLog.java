@@ -12,19 +12,23 @@ import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Adds with their claims and stamps, in the order of their arrival. An immutable value.
 ///
 /// Adds are kept as numbers in pages. As objects, they would live just long enough to be copied by
-/// several collections.
+/// several collections. An add with many claims, such as a merge, has a page of its own that refers
+/// to them.
 final class AddLog implements Weighed {
 
-    static final AddLog EMPTY = new AddLog(List.of(), new long[0], null);
+    static final AddLog EMPTY = new AddLog(List.of(), new long[0], null, null);
 
     /// An add copies the latest page, unless that has this many numbers.
     private static final int FULL = 64;
+
+    private static final int[] NO_CLAIMS = {};
 
     // The numbers of an add. A counter for each replica of the page follows, and then the claims.
     private static final int LENGTH = 0;
@@ -37,23 +41,43 @@ final class AddLog implements Weighed {
     private final List<ReplicaId> replicas;
 
     private final long[] page;
+
+    /// The claims of the page's only add, if they are not among its numbers.
+    private final @Nullable AddedClaims many;
+
     private final @Nullable AddLog before;
     private final long weight;
 
-    private AddLog(List<ReplicaId> replicas, long[] page, @Nullable AddLog before) {
+    private AddLog(
+            List<ReplicaId> replicas,
+            long[] page,
+            @Nullable AddedClaims many,
+            @Nullable AddLog before) {
         this.replicas = replicas;
         this.page = page;
+        this.many = many;
         this.before = before;
-        weight =
-                before == null
-                        ? 0
-                        : before.weight + Weighed.object(20) + Weighed.array(8L * page.length);
+        var own = Weighed.object(24) + Weighed.array(8L * page.length);
+        weight = before == null ? 0 : before.weight + own + (many == null ? 0 : many.weight());
     }
 
-    AddLog with(int[] claims, Stamp stamp) {
+    /// The latest add leaves the log if it has many claims, and the new one replaces all of them.
+    /// So repeated merges of a growing HyperLogLog take the memory of one.
+    AddLog with(AddedClaims added, Stamp stamp) {
+        if (added.size() < FULL) {
+            return with(added.toArray(), null, stamp);
+        }
+        var rest =
+                many != null && before != null && stamp.saw(dot(0, COUNTER)) && added.covers(many)
+                        ? before
+                        : this;
+        return rest.with(NO_CLAIMS, added, stamp);
+    }
+
+    private AddLog with(int[] claims, @Nullable AddedClaims apart, Stamp stamp) {
         var fits = fits(stamp);
         var named = fits ? replicas : stamp.seen().with(stamp.dot()).replicas();
-        var at = fits && page.length < FULL ? page.length : 0;
+        var at = fits && page.length < FULL && many == null && apart == null ? page.length : 0;
         var length = SEEN + named.size() + claims.length;
         var more = at == 0 ? new long[length] : Arrays.copyOf(page, at + length);
         more[at + LENGTH] = length;
@@ -67,7 +91,7 @@ final class AddLog implements Weighed {
         for (var claim : claims) {
             more[next++] = claim;
         }
-        return new AddLog(named, more, at == 0 ? this : before);
+        return new AddLog(named, more, apart, at == 0 ? this : before);
     }
 
     /// Whether the latest page has all replicas of a stamp.
@@ -106,6 +130,9 @@ final class AddLog implements Weighed {
     }
 
     private int[] claims(int add) {
+        if (many != null) {
+            return many.toArray();
+        }
         var claims = new int[after(add) - (add + SEEN + replicas.size())];
         Arrays.setAll(claims, i -> (int) page[after(add) - claims.length + i]);
         return claims;
@@ -128,22 +155,26 @@ final class AddLog implements Weighed {
             if (rest.length == log.page.length && left == log.before) {
                 left = log;
             } else if (rest.length > 0) {
-                left = new AddLog(log.replicas, rest, left);
+                left = new AddLog(log.replicas, rest, log.many, left);
             }
         }
         return left;
     }
 
     private long[] pageWithout(Predicate<Dot> gone) {
-        var rest = new long[page.length];
+        var rest = EMPTY.page; // most pages leave as a whole
         var length = 0;
         for (var add = 0; add < page.length; add = after(add)) {
             if (!gone.test(dot(add, COUNTER))) {
+                rest = length == 0 ? new long[page.length - add] : rest;
                 System.arraycopy(page, add, rest, length, after(add) - add);
                 length += after(add) - add;
             }
         }
-        return length == page.length ? page : Arrays.copyOf(rest, length);
+        if (length == page.length) {
+            return page;
+        }
+        return length == rest.length ? rest : Arrays.copyOf(rest, length);
     }
 
     @Override
@@ -164,7 +195,8 @@ final class AddLog implements Weighed {
         image.item().writeBoolean(false);
     }
 
-    static AddLog readImage(ImageReader image) {
+    /// @param compact takes claims in any order
+    static AddLog readImage(ImageReader image, Function<int[], AddedClaims> compact) {
         var log = EMPTY;
         while (image.item().readBoolean()) {
             var in = image.rest();
@@ -174,7 +206,7 @@ final class AddLog implements Weighed {
             var dot = in.readDot();
             log =
                     log.with(
-                            claims,
+                            compact.apply(claims),
                             new Stamp(
                                     dot,
                                     new Dot(dot.replica(), in.readCounter()),

@@ -10,6 +10,7 @@ import io.minidote.crdt.dots.Stamp;
 import io.minidote.image.ImageReader;
 import io.minidote.image.ImageWriter;
 import java.util.Arrays;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -46,9 +47,8 @@ public final class Claims implements Weighed {
         return of(base, AddLog.EMPTY);
     }
 
-    /// @param claims in ascending order
-    public Claims with(int[] claims, Stamp stamp) {
-        if (claims.length == 0) {
+    public Claims with(AddedClaims claims, Stamp stamp) {
+        if (claims.size() == 0) {
             return this;
         }
         var known = index;
@@ -128,8 +128,9 @@ public final class Claims implements Weighed {
         log.writeImage(image);
     }
 
-    public static Claims readImage(ImageReader image) {
-        return of(ClaimIndex.read(image.item()), AddLog.readImage(image));
+    /// @param compact takes the claims of an add in any order
+    public static Claims readImage(ImageReader image, Function<int[], AddedClaims> compact) {
+        return of(ClaimIndex.read(image.item()), AddLog.readImage(image, compact));
     }
 
     public static Claims read(CausalReader in) {

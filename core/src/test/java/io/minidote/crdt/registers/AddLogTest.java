@@ -17,6 +17,25 @@ class AddLogTest {
 
     private record Add(List<Integer> claims, Stamp stamp) {}
 
+    /// Covers nothing, so that no add leaves the log for a later one.
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Listed(int[] toArray) implements AddedClaims {
+        @Override
+        public int size() {
+            return toArray.length;
+        }
+
+        @Override
+        public boolean covers(AddedClaims others) {
+            return false;
+        }
+
+        @Override
+        public long weight() {
+            return 4L * size();
+        }
+    }
+
     private static List<Add> adds(AddLog log) {
         var adds = new ArrayList<Add>();
         log.forEach((claims, stamp) ->
@@ -42,7 +61,7 @@ class AddLogTest {
             var first = new Dot(any(random, replicas), step + 1);
             var stamp = new Stamp(first.plus(random.nextInt(3)), first, seen, HybridTime.ZERO);
             var claims = random.ints(1 + random.nextInt(step % 50 == 0 ? 200 : 2)).toArray();
-            log = log.with(claims, stamp);
+            log = log.with(new Listed(claims), stamp);
             expected.add(new Add(Arrays.stream(claims).boxed().toList(), stamp));
             if (random.nextInt(20) == 0) {
                 var stable = seen;

@@ -76,14 +76,11 @@ public final class HyperLogLogs {
                     ? failure
                     : add(writing, request);
         }
-        var elements = request.from(2);
+        var added = Registers.of(request.from(2));
         var before = found.get();
-        var changes = !before.exists() || !before.covers(Registers.of(elements));
+        var changes = !before.exists() || !before.covers(added);
         return RedisType.update(
-                writing,
-                KIND.key(request, 1),
-                new Operation.Add(elements),
-                () -> Answer.flag(changes));
+                writing, KIND.key(request, 1), new Operation.Merge(added), Answer.flag(changes));
     }
 
     private static Answer count(ReadContext context, Request request) {

@@ -1,0 +1,15 @@
+package io.minidote.crdt.registers;
+
+import io.minidote.base.Weighed;
+
+/// The claims of one add, in the compact form that its effect has. An immutable value.
+public interface AddedClaims extends Weighed {
+
+    int size();
+
+    /// In ascending order. The array must not be changed.
+    int[] toArray();
+
+    /// Whether no claim of `others` is higher than the one for its register here.
+    boolean covers(AddedClaims others);
+}
