@@ -201,8 +201,23 @@ final class Places {
         /// @return whether to continue
         boolean visit(int place);
 
+        /// The same with the record that was the newest one of the place during the walk.
+        default boolean visit(int place, int record) {
+            return visit(place);
+        }
+
         /// Announces records that will probably be read next, a few dozen at a time.
-        default void expect(int[] records) {}
+        ///
+        /// @param slots the first `count` end with a record: see [Places#records]
+        default void expect(long[] slots, int count) {}
+    }
+
+    static int[] records(long[] slots, int count) {
+        var records = new int[count];
+        for (var i = 0; i < count; i++) {
+            records[i] = (int) slots[i];
+        }
+        return records;
     }
 
     /// Visits places from `from` on: all that had a record when the walk began, and possibly
@@ -213,7 +228,9 @@ final class Places {
             var slots = slots(segment);
             var i = segment == segment(from) ? home(from, slots) : 1;
             var count = 0;
-            while (i < slots.length) {
+            // An extra slot is used only if all slots before it are, from the last selected one on.
+            var selected = (int) slots[0];
+            while (i <= selected) {
                 var begin = count;
                 for (var slot = slot(slots, i); slot != 0; slot = slot(slots, ++i)) {
                     if ((int) slot != DEAD && Integer.compareUnsigned(placeOf(slot), from) >= 0) {
@@ -227,7 +244,7 @@ final class Places {
                 if (count - begin > 1) {
                     Arrays.sort(found, begin, count);
                 }
-                if (count >= TOGETHER || i >= slots.length) {
+                if (count >= TOGETHER || i > selected && count > 0) {
                     if (!show(found, count, visitor)) {
                         return;
                     }
@@ -238,13 +255,9 @@ final class Places {
     }
 
     private static boolean show(long[] found, int count, Visitor visitor) {
-        var records = new int[count];
+        visitor.expect(found, count);
         for (var i = 0; i < count; i++) {
-            records[i] = (int) found[i];
-        }
-        visitor.expect(records);
-        for (var i = 0; i < count; i++) {
-            if (!visitor.visit(placeOf(found[i] ^ Long.MIN_VALUE))) {
+            if (!visitor.visit(placeOf(found[i] ^ Long.MIN_VALUE), (int) found[i])) {
                 return false;
             }
         }

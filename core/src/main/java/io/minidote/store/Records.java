@@ -229,7 +229,9 @@ final class Records {
     }
 
     Bytes key(int record) {
-        return Bytes.from(blocks.chunk(record), blocks.offset(record) + HEADER, keyLength(record));
+        var chunk = blocks.chunk(record);
+        var at = blocks.offset(record);
+        return Bytes.from(chunk, at + HEADER, (int) inUse(chunk.getLong(at + Long.BYTES)) >>> 16);
     }
 
     Bytes value(int record) {

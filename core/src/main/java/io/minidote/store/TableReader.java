@@ -47,7 +47,7 @@ final class TableReader<V extends Weighed> {
     private int asOf(int place, long version) {
         while (true) {
             var reuses = retired.reuses();
-            var record = trace(place, version, reuses);
+            var record = trace(place, places.find(place), version, reuses);
             VarHandle.acquireFence();
             if (reuses == retired.reuses()) {
                 Invariant.check(
@@ -57,9 +57,19 @@ final class TableReader<V extends Weighed> {
         }
     }
 
+    /// The same without a second search for the place, unless memory was reused.
+    ///
+    /// @param newest the record in the slot of the place
+    /// @param reuses their number before that slot was read
+    private int asOf(int place, int newest, long version, long reuses) {
+        var record = trace(place, newest, version, reuses);
+        VarHandle.acquireFence();
+        return reuses == retired.reuses() && record != Records.LOST ? record : asOf(place, version);
+    }
+
     /// @return [Records#LOST] if the search passed through memory that was reused in the meantime
-    private int trace(int place, long version, long reuses) {
-        var record = places.find(place);
+    private int trace(int place, int newest, long version, long reuses) {
+        var record = newest;
         while (record != 0) {
             var next = records.follow(record, place, version);
             if (next == record) {
@@ -74,7 +84,7 @@ final class TableReader<V extends Weighed> {
     }
 
     Optional<V> read(int record, Boxes.Version boxes, Bytes key) {
-        return switch (record == 0 ? Records.GONE : records.form(record)) {
+        return switch (form(record)) {
             case Records.BYTES ->
                     records.hasKey(record, key) ? Optional.of(decode(record)) : Optional.empty();
             case Records.BOXED ->
@@ -84,6 +94,10 @@ final class TableReader<V extends Weighed> {
             case Records.SEVERAL -> several(record, boxes).find(key);
             default -> Optional.empty();
         };
+    }
+
+    private int form(int record) {
+        return record == 0 ? Records.GONE : records.form(record);
     }
 
     private V decode(int record) {
@@ -102,7 +116,7 @@ final class TableReader<V extends Weighed> {
 
     /// The entries of one place.
     PersistentMap<Bytes, V> all(int record, Boxes.Version boxes) {
-        return switch (record == 0 ? Records.GONE : records.form(record)) {
+        return switch (form(record)) {
             case Records.BYTES ->
                     PersistentMap.<Bytes, V>empty().with(records.key(record), decode(record));
             case Records.BOXED ->
@@ -163,15 +177,15 @@ final class TableReader<V extends Weighed> {
     }
 
     void show(int record, Boxes.Version boxes, BiConsumer<? super Bytes, ? super V> action) {
-        show(record, boxes, _ -> true, action);
+        show(record, records.form(record), boxes, _ -> true, action);
     }
 
     private void show(
             int record,
+            int form,
             Boxes.Version boxes,
             Predicate<Bytes> wanted,
             BiConsumer<? super Bytes, ? super V> action) {
-        var form = records.form(record);
         if (form != Records.BYTES && form != Records.BOXED) {
             several(record, boxes)
                     .forEach((key, value) -> {
@@ -193,6 +207,7 @@ final class TableReader<V extends Weighed> {
         private final Boxes.Version boxes;
         private final BiConsumer<? super Bytes, ? super V> action;
         private final Predicate<Bytes> wanted;
+        private final long reuses = retired.reuses();
         private int left;
         private long next = PersistentMap.START;
 
@@ -211,8 +226,17 @@ final class TableReader<V extends Weighed> {
 
         @Override
         public boolean visit(int place) {
-            var record = asOf(place, version);
-            var count = count(record, boxes);
+            return show(place, asOf(place, version));
+        }
+
+        @Override
+        public boolean visit(int place, int newest) {
+            return show(place, asOf(place, newest, version, reuses));
+        }
+
+        private boolean show(int place, int record) {
+            var form = form(record);
+            var count = count(record, form, boxes);
             if (count == 0) {
                 return true;
             }
@@ -221,7 +245,7 @@ final class TableReader<V extends Weighed> {
                 return false;
             }
             left -= count;
-            show(record, boxes, wanted, action);
+            TableReader.this.show(record, form, boxes, wanted, action);
             return true;
         }
     }
@@ -255,8 +279,8 @@ final class TableReader<V extends Weighed> {
                     private long fetched;
 
                     @Override
-                    public void expect(int[] next) {
-                        fetched += records.load(next, next.length);
+                    public void expect(long[] slots, int count) {
+                        fetched += records.load(Places.records(slots, count), count);
                     }
 
                     @Override
@@ -292,7 +316,11 @@ final class TableReader<V extends Weighed> {
 
     /// Number of keys in a record.
     int count(int record, Boxes.Version boxes) {
-        return switch (record == 0 ? Records.GONE : records.form(record)) {
+        return count(record, form(record), boxes);
+    }
+
+    private int count(int record, int form, Boxes.Version boxes) {
+        return switch (form) {
             case Records.GONE -> 0;
             case Records.SEVERAL -> several(record, boxes).size();
             default -> 1;

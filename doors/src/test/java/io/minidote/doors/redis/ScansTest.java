@@ -7,10 +7,13 @@ import io.minidote.doors.redis.data.ScanOptions;
 import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
+import io.minidote.store.Layout;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -210,6 +213,29 @@ class ScansTest {
                 answered.add(me.ask("RANDOMKEY"));
             }
             assertThat(answered).containsExactly("\"x\"", "\"y\"", "\"z\"");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {5, 15, 40})
+    void randomKeysAreSpreadOverTheVisibleOnes(int count) throws Exception {
+        var replicas = Replicas.running(Layout.TINY, "a", "b");
+        var chance = new Random(count);
+        var options = RedisDoorOptions.at(0).with(it -> it.chance = chance::nextLong);
+        try (var door = OneDoor.open(options, replicas.node("a"));
+                var me = new RespClient(door.address())) {
+            replicas.cut();
+            var drawn = new TreeMap<String, Integer>();
+            for (var number = 0; number < count; number++) {
+                me.ask("SET", "key" + number, "x");
+                me.ask("MINIDOTE.UPDATE", "0", "set_rw", "gone" + number, "remove", "x");
+            }
+            me.say(Collections.nCopies(60 * count, List.of("RANDOMKEY")));
+            for (var i = 0; i < 60 * count; i++) {
+                drawn.merge(me.answer(), 1, Integer::sum);
+            }
+            assertThat(drawn.keySet()).hasSize(count).allMatch(key -> key.startsWith("\"key"));
+            assertThat(drawn.values()).allMatch(times -> times < 4 * 60);
         }
     }
 

@@ -167,26 +167,40 @@ public final class Scans {
         return page.answer(cursor.apply(next));
     }
 
+    /// Only the value of the chosen key is read, to learn whether clients see it.
     private static Answer anyKey(ReadContext context, Request request) {
         var keys = context.bucket(request.bucket());
         var chance = request.chance();
-        var found = new LinkedHashSet<Bytes>();
-        var place = keys.walk(chance.nextLong(Bucket.PLACES), CHOICES, (key, _) -> found.add(key));
-        while (found.isEmpty() && place != 0) {
-            place = keys.walk(place, MANY, (key, _) -> found.add(key));
+        var start = chance.nextLong(Bucket.PLACES);
+        var choices = keysAfter(keys, start);
+        while (!choices.isEmpty()) {
+            var key = choices.remove(chance.nextInt(choices.size()));
+            if (keys.has(key)) {
+                return new Answer.Bulk(key);
+            }
         }
-        if (place == 0 && found.size() < CHOICES) { // continues at the first place, as on a circle
-            do {
-                place =
-                        keys.walk(
-                                place,
-                                place == 0 ? CHOICES - found.size() : MANY,
-                                (key, _) -> found.add(key));
-            } while (found.isEmpty() && place != 0);
+        var place = start;
+        for (var ends = 0; choices.isEmpty() && ends < 2; ends += place == 0 ? 1 : 0) {
+            place = keys.walk(place, MANY, (key, _) -> choices.add(key));
         }
-        return found.isEmpty()
+        return choices.isEmpty()
                 ? Answer.NIL
-                : new Answer.Bulk(List.copyOf(found).get(chance.nextInt(found.size())));
+                : new Answer.Bulk(choices.get(chance.nextInt(choices.size())));
+    }
+
+    /// About [#CHOICES] keys from a place on, as on a circle, including invisible ones.
+    private static List<Bytes> keysAfter(Bucket keys, long place) {
+        var found = new ArrayList<Bytes>(CHOICES);
+        Predicate<Bytes> note =
+                key -> {
+                    found.add(key);
+                    return false;
+                };
+        if (keys.walk(place, CHOICES, note, (_, _) -> {}) != 0 || found.size() >= CHOICES) {
+            return found;
+        }
+        var _ = keys.walk(0, CHOICES - found.size(), note, (_, _) -> {});
+        return new ArrayList<>(new LinkedHashSet<>(found));
     }
 
     private static Answer fields(ReadContext context, Request request) {
