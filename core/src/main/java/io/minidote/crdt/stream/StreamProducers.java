@@ -86,6 +86,11 @@ public record StreamProducers(EntryStream stream) {
         return group(TOKENS).owned(name(producer, token), oldest(now), 1).stream().findFirst();
     }
 
+    /// Whether an entry has a token, expired or not.
+    public boolean has(StreamId id, Bytes producer, Bytes token) {
+        return group(TOKENS).owned(name(producer, token), id, 1).contains(id);
+    }
+
     /// The producer of each token that has not expired.
     public List<Bytes> tracked(long now) {
         var producers = new ArrayList<Bytes>();
@@ -96,13 +101,18 @@ public record StreamProducers(EntryStream stream) {
     }
 
     /// The operations that remember a new token, and drop old ones.
+    ///
+    /// The token of an old entry has expired from the start. It drops no expired tokens while they
+    /// are few, so that [#has] notices the repetition of a request.
     public List<StreamOperation> add(Bytes producer, Bytes token, StreamId id, long now) {
         var producers = group(PRODUCERS);
         var excess = Math.clamp(producers.countOwned(producer) + 1L - get(Figure.MOST), 0, SWEPT);
         var dropped = new TreeSet<>(producers.owned(producer, StreamId.ZERO, excess));
         producers.find(id).ifPresent(_ -> dropped.add(id));
+        var oldest = oldest(now);
+        var sweeps = id.compareTo(oldest) >= 0 || producers.pending().size() >= get(Figure.MOST);
         for (var each : producers.pendingFrom(StreamId.ZERO)) {
-            if (dropped.size() >= SWEPT || each.id().compareTo(oldest(now)) >= 0) {
+            if (!sweeps || dropped.size() >= SWEPT || each.id().compareTo(oldest) >= 0) {
                 break;
             }
             dropped.add(each.id());

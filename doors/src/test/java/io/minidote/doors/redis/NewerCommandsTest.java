@@ -66,6 +66,29 @@ class NewerCommandsTest extends OneDoor {
     }
 
     @Test
+    void repeatedTokensOfOldEntriesChangeNothing() throws IOException {
+        for (var i = 1; i <= 300; i++) {
+            client.ask("XADD", "s", i + "-0", "f", "v");
+        }
+        for (var round = 0; round < 2; round++) {
+            var before = clock(client);
+            for (var i = 1; i <= 20; i++) {
+                assertThat(client.ask("XIDMPRECORD", "s", "p", "t" + i, i + "-0")).isEqualTo("+OK");
+            }
+            assertThat(clock(client).equals(before)).isEqualTo(round == 1);
+        }
+        assertThat(client.ask("XINFO", "STREAM", "s"))
+                .contains("\"iids-tracked\", :0, \"iids-added\", :20,");
+
+        var weights = new ArrayList<Long>();
+        for (var i = 21; i <= 300; i++) {
+            client.ask("XIDMPRECORD", "s", "producer" + i, "t", i + "-0");
+            weights.add(Long.parseLong(client.ask("MEMORY", "USAGE", "s").substring(1)));
+        }
+        assertThat(weights.getLast()).isLessThan(3 * weights.get(80) / 2);
+    }
+
+    @Test
     void tokensComeWithAPayloadOfRedis(@TempDir Path folder) throws IOException {
         try (var server = new RedisServer(Program.REDIS_8, folder);
                 var redis = new RespClient(server.address())) {

@@ -195,14 +195,13 @@ public record StreamToken(Bytes producer, Bytes token) {
         if (!producers.stream().contains(id)) {
             return Answer.error("No such message in stream");
         }
-        var now = writing.time().millis();
-        var known = producers.find(producer, token, now);
-        if (known.isEmpty()) {
-            return Streams.update(
-                    writing, request, producers.add(producer, token, id, now), Answer.OK);
+        if (producers.has(id, producer, token)) {
+            return Answer.OK;
         }
-        return known.get().equals(id)
-                ? Answer.OK
+        var now = writing.time().millis();
+        return producers.find(producer, token, now).isEmpty()
+                ? Streams.update(
+                        writing, request, producers.add(producer, token, id, now), Answer.OK)
                 : Answer.error("IID already exists for this producer with a different stream ID");
     }
 }
