@@ -305,3 +305,45 @@ tests:
             exp_annotations:
               summary: 'Writes at c keep missing write.timeout'
               description: 'Their clients get no result. The link to another node, or the disk there, is too slow.'
+
+  # The hub a is filling up, b has room, and the edge shop3 is offline itself.
+  - interval: 1m
+    input_series:
+      - series: 'minidote_edge_held_back_updates{job="minidote", instance="a", edge="shop1"}'
+        values: '1000000x40'
+      - series: 'minidote_edge_held_back_updates{job="minidote", instance="a", edge="shop2"}'
+        values: '1000x40'
+      - series: 'minidote_edge_held_back_updates{job="minidote", instance="b", edge="shop1"}'
+        values: '1000000x40'
+      - series: 'minidote_memory_bytes{job="minidote", instance="a", kind="data"}'
+        values: '600000000x40'
+      - series: 'minidote_memory_bytes{job="minidote", instance="b", kind="data"}'
+        values: '100000000x40'
+      - series: 'minidote_memory_max_bytes{job="minidote", instance="a"}'
+        values: '1000000000x40'
+      - series: 'minidote_memory_max_bytes{job="minidote", instance="b"}'
+        values: '1000000000x40'
+      - series: 'minidote_is_edge{job="minidote", instance="shop3"}'
+        values: '1x40'
+      - series: 'minidote_strong_quorum{job="minidote", instance="shop3"}'
+        values: '0x40'
+      - series: 'minidote_strong_patterns{job="minidote", instance="shop3"}'
+        values: '1x40'
+      - series: 'minidote_comparison_timestamp_seconds{job="minidote", instance="shop3"}'
+        values: '0x40'
+      - series: 'minidote_members{job="minidote", instance="shop3"}'
+        values: '5x40'
+      - series: 'minidote_uptime_seconds{job="minidote", instance="shop3"}'
+        values: '90000x40'
+    alert_rule_test:
+      - eval_time: 35m
+        alertname: MinidoteEdgeHoldsMemory
+        exp_alerts:
+          - exp_labels: {severity: warning, job: minidote, instance: a, edge: shop1}
+            exp_annotations:
+              summary: 'The offline edge shop1 keeps a from freeing memory'
+              description: 'Removed data stays in memory until the edge returns. Bring it online, forget it, or give the hubs more memory.'
+      - eval_time: 35m
+        alertname: MinidoteStrongNoQuorum
+      - eval_time: 35m
+        alertname: MinidoteNotCompared

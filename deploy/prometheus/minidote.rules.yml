@@ -56,7 +56,7 @@ groups:
           description: 'minidote verify names the keys and the members.'
 
       - alert: MinidoteNotCompared
-        expr: changes(minidote_comparison_timestamp_seconds[1d]) == 0 and minidote_members > 1 and minidote_uptime_seconds > 86400
+        expr: changes(minidote_comparison_timestamp_seconds[1d]) == 0 and minidote_members > 1 and minidote_uptime_seconds > 86400 unless minidote_is_edge == 1 unless minidote_hubs == 1
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} has seen no comparison of the data for a day'
@@ -79,7 +79,7 @@ groups:
           description: 'Their clients get no result. The link to another node, or the disk there, is too slow.'
 
       - alert: MinidoteStrongNoQuorum
-        expr: minidote_strong_quorum == 0 and minidote_strong_patterns > 0
+        expr: minidote_strong_quorum == 0 and minidote_strong_patterns > 0 unless minidote_is_edge == 1
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -87,7 +87,7 @@ groups:
           description: 'It reaches no majority of the voters. Start them, or repair the network. If they are lost: minidote strong restart.'
 
       - alert: MinidoteStrongVoterMissing
-        expr: minidote_strong_voters_reachable < minidote_strong_voters
+        expr: minidote_strong_voters_reachable < minidote_strong_voters unless minidote_is_edge == 1
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -148,6 +148,17 @@ groups:
         annotations:
           summary: 'The data of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of memory.max'
           description: 'Beyond it updates are refused. Remove data, or give the node more memory.'
+
+      # An update leaves up to about 300 bytes of metadata, plus a removed value. So this is an estimate, which the real use confirms.
+      - alert: MinidoteEdgeHoldsMemory
+        expr: >
+          minidote_edge_held_back_updates * 300 / ignoring(edge) group_left minidote_memory_max_bytes > 0.1
+          and ignoring(edge, kind) minidote_memory_bytes{kind="data"} / ignoring(kind) minidote_memory_max_bytes > 0.5
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: 'The offline edge {{ $labels.edge }} keeps {{ $labels.instance }} from freeing memory'
+          description: 'Removed data stays in memory until the edge returns. Bring it online, forget it, or give the hubs more memory.'
 
       - alert: MinidoteEvictionPoliciesDiffer
         expr: minidote_differing_eviction_policies > 0

@@ -59,6 +59,7 @@ import picocli.CommandLine.TypeConversionException;
             "  minidote cluster --shards 3                   three shards of three nodes",
             "  minidote cluster --round-trip 80ms --bandwidth 10mbit",
             "  minidote cluster --nodes 6 --sites 3 --round-trip 80ms",
+            "  minidote cluster --edges 2                    two edges that the console takes offline",
             "  minidote cluster --data-dir ./my-cluster      keeps its data"
         })
 final class ClusterCommand implements Callable<Integer> {
@@ -91,6 +92,14 @@ final class ClusterCommand implements Callable<Integer> {
                     "Divide the nodes of each shard among this number of sites: a, b, and so on."
                             + " --round-trip and --bandwidth then apply only between sites.")
     private @Nullable Integer sites;
+
+    @Option(
+            names = "--edges",
+            paramLabel = "N",
+            description =
+                    "Add this number of edges: e1, e2, and so on. They take the ports after the other"
+                            + " nodes. Implies --test-faults, so that the console can take them offline.")
+    private int edges;
 
     @Option(
             names = "--redis-port",
@@ -179,6 +188,7 @@ final class ClusterCommand implements Callable<Integer> {
             throw misuse("--round-trip is %d ms, but must be at most 1 s", roundTrip.toMillis());
         }
         checkSites();
+        checkEdges();
         check("--redis-port", redisPort, MOST_PORT - allNodes() + 1);
         check("--peer-port", peerPort, MOST_PORT - allNodes() + 1);
         if (data != null) {
@@ -200,7 +210,7 @@ final class ClusterCommand implements Callable<Integer> {
     /// @param afterwards runs when all nodes have stopped
     private int run(Path folder, Runnable afterwards) throws IOException, InterruptedException {
         var out = spec.commandLine().getOut();
-        var places = LocalCluster.places(folder, ports(redisPort), ports(peerPort));
+        var places = places(folder);
         var settings = settings(folder);
         if (httpPort != null || areFree(USUAL_HTTP_PORT)) {
             var first = httpPort != null ? httpPort : USUAL_HTTP_PORT;
@@ -252,14 +262,45 @@ final class ClusterCommand implements Callable<Integer> {
         }
     }
 
-    /// Consecutive nodes share a site.
+    private void checkEdges() {
+        if (edges != 0 && shards != null) {
+            throw misuse("an edge holds all data; leave out --edges or --shards");
+        }
+        if (edges < 0 || edges > MOST_NODES - nodes) {
+            throw misuse(
+                    "--edges is %d, but must be 0 to %d with --nodes %d",
+                    edges, MOST_NODES - nodes, nodes);
+        }
+    }
+
+    /// The hubs `n1`, `n2`, …, and then the edges `e1`, `e2`, ….
+    private List<NodePlace> places(Path folder) {
+        var hubs = allNodes() - edges;
+        return IntStream.range(0, allNodes())
+                .mapToObj(i ->
+                        LocalCluster.place(
+                                folder,
+                                i < hubs ? "n" + (i + 1) : "e" + (i - hubs + 1),
+                                redisPort + i,
+                                peerPort + i))
+                .toList();
+    }
+
+    private boolean isEdge(NodePlace place) {
+        return index(place) >= allNodes() - edges;
+    }
+
+    /// Consecutive hubs share a site. Each edge is alone.
     private Optional<String> site(NodePlace place) {
         return Optional.ofNullable(sites)
+                .filter(_ -> !isEdge(place))
                 .map(count -> Character.toString('a' + index(place) % nodes * count / nodes));
     }
 
-    private List<String> siteArguments(NodePlace place) {
-        return site(place).map(site -> "--node-site=" + site).stream().toList();
+    private List<String> ownArguments(NodePlace place) {
+        return isEdge(place)
+                ? List.of("--node-role=edge")
+                : site(place).map(site -> "--node-site=" + site).stream().toList();
     }
 
     /// The names of the nodes at each site.
@@ -292,26 +333,27 @@ final class ClusterCommand implements Callable<Integer> {
             List<NodePlace> places, SlowLinks relays, List<String> settings, Runnable stopped)
             throws IOException {
         var peers = new HashMap<NodePlace, String>();
-        for (var place : places) {
+        var hubs = places.stream().filter(place -> !isEdge(place)).toList();
+        for (var place : hubs) {
             var port = isSlow() ? relay(place, places, relays) : place.peerPort();
             peers.put(place, "%s@%s:%d".formatted(place.name(), place.host(), port));
         }
         Function<NodePlace, String> peer = place -> Objects.requireNonNull(peers.get(place));
-        var all = "--nodes=" + places.stream().map(peer).collect(Collectors.joining(","));
+        var all = "--nodes=" + hubs.stream().map(peer).collect(Collectors.joining(","));
         IntFunction<List<String>> arguments =
-                i -> Stream.concat(Stream.of(all), siteArguments(places.get(i)).stream()).toList();
+                i -> Stream.concat(Stream.of(all), ownArguments(places.get(i)).stream()).toList();
         return shards == null
                 ? LocalCluster.start(places, arguments, settings, stopped)
                 : LocalCluster.startShards(
                         places.stream().gather(Gatherers.windowFixed(nodes)).toList(),
                         peer,
-                        this::siteArguments,
+                        this::ownArguments,
                         settings,
                         stopped);
     }
 
-    private static int index(NodePlace place) {
-        return Integer.parseInt(place.name().substring(1)) - 1;
+    private int index(NodePlace place) {
+        return place.redisPort() - redisPort;
     }
 
     /// The addresses of all consoles, so that each can show the other nodes too.
@@ -327,7 +369,7 @@ final class ClusterCommand implements Callable<Integer> {
     /// The settings that all nodes share.
     private List<String> settings(Path folder) throws IOException, InterruptedException {
         var settings = new ArrayList<String>();
-        if (faults) {
+        if (faults || edges > 0) {
             settings.add("--test-faults");
         }
         if (tls) {
@@ -349,7 +391,7 @@ final class ClusterCommand implements Callable<Integer> {
                     place.httpPort()
                             .map(port -> "http://localhost:" + port)
                             .orElse("none: a port is taken"),
-                    NodePlace.HOST + ":" + place.peerPort(),
+                    isEdge(place) ? "none: it dials out" : NodePlace.HOST + ":" + place.peerPort(),
                     node.pid(),
                     place.data());
         }
@@ -373,6 +415,10 @@ final class ClusterCommand implements Callable<Integer> {
                     sites == null ? "nodes" : "nodes of different sites",
                     roundTrip.toMillis(),
                     bandwidth.isLimited() ? " and carry " + bandwidth : "");
+        }
+        if (edges > 0) {
+            out.println(
+                    "The console takes an edge offline. It serves meanwhile, and merges later.");
         }
         var client = shards == null ? "redis-cli" : "redis-cli -c";
         out.printf(
@@ -399,7 +445,7 @@ final class ClusterCommand implements Callable<Integer> {
     }
 
     private int allNodes() {
-        return shards == null ? nodes : shards * nodes;
+        return shards == null ? nodes + edges : shards * nodes;
     }
 
     private List<Integer> ports(int first) {
@@ -428,7 +474,7 @@ final class ClusterCommand implements Callable<Integer> {
                     "--data-dir %s cannot be made: %s".formatted(folder, unusable),
                     unusable);
         }
-        for (var place : LocalCluster.places(folder, ports(redisPort), ports(peerPort))) {
+        for (var place : places(folder)) {
             if (Files.notExists(place.data())) {
                 continue;
             }

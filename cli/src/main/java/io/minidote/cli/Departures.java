@@ -32,7 +32,8 @@ abstract class Departures extends NodeCommand {
         var lacking = new ArrayList<String>();
         for (var member : target.info("replication").members()) {
             var updates = member.number("lacks_updates", 0);
-            if (member.is("self", "false") && member.is("state", "member") && updates > 0) {
+            var isAwaited = member.is("state", "member") && !member.is("role", "edge");
+            if (member.is("self", "false") && isAwaited && updates > 0) {
                 lacking.add(
                         "%s, which lacks %s updates".formatted(member.text("replica"), updates));
             }

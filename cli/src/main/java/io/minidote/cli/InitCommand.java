@@ -27,6 +27,8 @@ import picocli.CommandLine.Spec;
             "  minidote init --nodes a@10.0.0.1,b@10.0.0.2,c@10.0.0.3 shop",
             "  minidote init --nodes a@10.0.0.1/berlin,b@10.1.0.1/paris shop",
             "  minidote init --nodes d@db4.example.org shop",
+            "  minidote init --edges shop17,shop18 shop",
+            "  minidote init --edges till1@192.168.1.11/shop19,till2@192.168.1.12/shop19 shop",
             "  minidote init --shards 2 --nodes a@127.0.0.1:7810,b@127.0.0.1:7820 trial",
             "  minidote init --from shop --shards 3 shop2"
         })
@@ -44,6 +46,15 @@ final class InitCommand implements Callable<Integer> {
                     "The machines as NAME@HOST[:PEERS[:REDIS[:HTTP]]][/SITE], with commas between. The ports are 7800, 6379"
                             + " and 8080, or follow another port for peers. Further nodes of a host get the next ones.")
     private List<String> nodes = new ArrayList<>();
+
+    @Option(
+            names = "--edges",
+            paramLabel = "LIST",
+            description =
+                    "Edges as NAME[@HOST[:PEERS[:REDIS[:HTTP]]]][/SITE], with commas between. An edge holds all data,"
+                            + " dials out, and works offline. HOST is its address for clients and for the edges of"
+                            + " its site (default: loopback). No other node's folder changes.")
+    private List<String> edges = new ArrayList<>();
 
     @Option(
             names = "--shards",
@@ -72,6 +83,7 @@ final class InitCommand implements Callable<Integer> {
         new ClusterFolder(folder, spec.commandLine().getOut())
                 .write(
                         String.join(",", nodes),
+                        edges.isEmpty() ? Optional.empty() : Optional.of(String.join(",", edges)),
                         Optional.ofNullable(shards),
                         Optional.ofNullable(caKey),
                         Optional.ofNullable(from));

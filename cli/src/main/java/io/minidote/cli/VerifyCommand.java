@@ -14,7 +14,8 @@ import picocli.CommandLine.Option;
                     + " progress, and names the keys that differ and the members that the majority"
                     + " contradicts.",
             "",
-            "It exits with 1 if a key differs, or if a member could not take part.",
+            "It exits with 1 if a key differs, or if a member could not take part. At a hub, edges need not take"
+                    + " part. At an edge, one hub must.",
             "",
             "Examples:",
             "  minidote verify",

@@ -79,6 +79,10 @@ class ClusterCommandTest {
     void numbersOutOfRangeAreUsageErrors() {
         assertThat(Said.by("cluster", "--shards", "6").err())
                 .contains("--shards is 6, but must be 1 to 5 with --nodes 3");
+        assertThat(Said.by("cluster", "--edges", "14").err())
+                .contains("--edges is 14, but must be 0 to 13 with --nodes 3");
+        assertThat(Said.by("cluster", "--edges", "1", "--shards", "2").err())
+                .contains("leave out --edges or --shards");
         assertThat(Said.by("cluster", "--nodes", "0").err())
                 .contains("--nodes is 0, but must be 1 to 16");
         assertThat(Said.by("cluster", "--redis-port", "65535").err())

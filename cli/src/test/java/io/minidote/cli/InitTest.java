@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -129,6 +130,88 @@ class InitTest {
         assertThat(shell.run("ls -A a").lines())
                 .containsExactly(
                         "ca.pem", "minidote.toml", "node.key", "node.pem", "password", "service");
+    }
+
+    @Test
+    void enrolmentChangesNoOtherFolder() throws Exception {
+        init("--nodes", TWO, "--edges", "till1@192.168.1.11/Kiel");
+        // A run without --edges would restore these.
+        shell.run("rm a/service b/password till1/ca.pem");
+        var before = files();
+        var said = init("--edges", "shop17, till2@192.168.1.12/kiel", "--edges", "shop18");
+        assertThat(said)
+                .contains("shop/shop17' DEVICE:", "ssh 192.168.1.12 till2/service start")
+                .contains("holds all data")
+                .doesNotContain(shell.run("cat shop17/password"));
+        var changed = files();
+        changed.entrySet().removeAll(before.entrySet());
+        assertThat(files().keySet()).containsAll(before.keySet());
+        assertThat(changed.keySet().stream().map(path -> folder.relativize(path).getName(0) + ""))
+                .containsOnly(".checksums", "edges.txt", "shop17", "shop18", "till2");
+
+        var enrolled = files();
+        assertThat(init("--edges", "shop17,till2/kiel")).contains("has these edges already");
+        assertThat(files()).isEqualTo(enrolled);
+    }
+
+    @Test
+    void anEdgeHasItsRoleItsOwnPasswordAndTheAddressesOfHubsAndNeighbours() throws Exception {
+        init("--nodes", TWO, "--edges", "shop17,t1@192.168.1.11/kiel,t2@192.168.1.12/kiel");
+        init("--edges", "t3@192.168.1.11/oslo");
+        var hubs = "a@10.0.0.1:7800,b@10.0.0.2:7800";
+        assertThat(load("a").text(Setting.NODES)).isEqualTo(hubs);
+        assertThat(edge("shop17").text(Setting.NODES)).isEqualTo(hubs);
+        assertThat(edge("shop17").get(Setting.REDIS_HOST)).isEqualTo("127.0.0.1");
+        assertThat(edge("t1").text(Setting.NODES)).isEqualTo(hubs + ",t2@192.168.1.12:7800");
+        assertThat(edge("t3").text(Setting.NODES)).isEqualTo(hubs);
+        assertThat(edge("t3").get(Setting.REDIS_PORT)).isEqualTo(6379);
+        assertThat(shell.run("cat password */password | sort -u").lines()).hasSize(5);
+        assertThat(shell.run("stat -c %a t1 t1/password t1/node.key").lines())
+                .containsExactly("700", "600", "600");
+
+        shell.run("minidote-certificates --renew .");
+        assertThat(shell.run("for e in shop17 t1; do openssl x509 -in $e/node.pem -text; done"))
+                .contains("node:shop17:edge,", "node:t1:edge:kiel,", "192.168.1.11");
+        assertThat(shell.run(1, "minidote-certificates --add --edges a ."))
+                .contains("another role or site");
+
+        init("--nodes", "c@10.0.0.3");
+        assertThat(edge("shop17").text(Setting.NODES)).endsWith("c@10.0.0.3:7800");
+    }
+
+    private Configuration edge(String name) throws IOException {
+        var settings = Configuration.load(folder.resolve(name).resolve("minidote.toml"));
+        assertThat(settings.isEdge()).isTrue();
+        assertThat(PortWarnings.of(settings)).isEmpty();
+        return settings;
+    }
+
+    @Test
+    void edgesOnTheMachineOfTheHubsGetPortsOfTheirOwn() throws Exception {
+        init("--nodes", "a@localhost", "--edges", "e1,e2");
+        init("--nodes", "b@localhost");
+        assertThat(shell.run("awk '!/^#/ { print $4 }' machines.txt edges.txt").lines())
+                .containsExactly("6379", "6382", "6380", "6381");
+    }
+
+    @Test
+    void wrongEdgesAreRefused() throws Exception {
+        refused("edges need hubs", "--edges", "shop17");
+        refused("with shards can't have edges", "--shards", "2", "--nodes", TWO, "--edges", "e");
+        init("--nodes", TWO, "--edges", "shop17/kiel");
+        refused("--edges is empty", "--edges", ",");
+        refused("has 'E' twice", "--edges", "e,E");
+        refused("a node keeps its role", "--edges", "A");
+        refused("a node keeps its role", "--nodes", "shop17@10.0.0.3");
+        refused("the site of an edge never changes", "--edges", "shop17/oslo");
+        refused("has shop17@127.0.0.1:7800:6379:8080 already", "--edges", "shop17@10.1.1.1");
+        refused("is not NAME[@HOST][/SITE]", "--edges", "e:7800");
+        refused("is no name of a node", "--edges", "../e");
+        refused("is no name of a site", "--edges", "e/");
+        refused("is the name of a file", "--edges", "edges.txt");
+        refused("can't be read; name the authority's key", "--edges", "e", "--ca-key", "/nowhere");
+        var many = IntStream.range(0, 98).mapToObj(i -> "e" + i).toList();
+        refused("would be 101, but a cluster has at most 100", "--edges", String.join(",", many));
     }
 
     @Test

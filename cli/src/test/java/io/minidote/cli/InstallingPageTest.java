@@ -268,7 +268,7 @@ class InstallingPageTest {
                                 + commands);
     }
 
-    private static int firstOfFreePorts() throws IOException {
+    static int firstOfFreePorts() throws IOException {
         for (var attempt = 0; attempt < 10; attempt++) {
             var ports = FreePorts.find(PORTS);
             if (ports.getLast() - ports.getFirst() == PORTS - 1) {
@@ -341,7 +341,7 @@ class InstallingPageTest {
         }
     }
 
-    private static void eventually(ThrowingRunnable check) {
+    static void eventually(ThrowingRunnable check) {
         await().pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(200))
                 .atMost(Peer.PATIENCE)

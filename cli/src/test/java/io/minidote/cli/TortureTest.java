@@ -140,6 +140,7 @@ class TortureTest {
                         time,
                         nodes,
                         0,
+                        0,
                         4,
                         kinds,
                         !privileged,

@@ -12,7 +12,8 @@ import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Requests that wait until other members have an update, too (`WAIT`).
+/// Requests that wait until other members have an update, too (`WAIT`). Only hubs count: an edge
+/// may be away for weeks, and a client of an edge asks whether its update has left the site.
 ///
 /// The requests for each number of members form a queue, ordered by this replica's entry in their
 /// clocks. A report is compared only with the front of each queue.
@@ -113,11 +114,12 @@ final class Acknowledgements {
         context.replyNow(request.id(), new Response.Acknowledged(have));
     }
 
-    /// The reported clocks of the other members, ascending by this replica's entry.
+    /// The reported clocks of the other hubs, ascending by this replica's entry.
     private List<VectorClock> reports() {
         var membership = context.published().membership();
         return context.antiEntropy().peers().stream()
                 .filter(peer -> membership.contains(peer.replica()))
+                .filter(peer -> !membership.isEdge(peer.replica()))
                 .map(peer -> membership.completed(peer.clock()))
                 .sorted(Comparator.comparingLong(clock -> clock.get(context.self)))
                 .toList();

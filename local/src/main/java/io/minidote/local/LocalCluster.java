@@ -154,6 +154,13 @@ public final class LocalCluster implements AutoCloseable {
         return start(place, arguments, nodes);
     }
 
+    /// Starts an edge that has the addresses of all present nodes; it may not serve yet.
+    public synchronized NodeProcess addEdge(NodePlace place) throws IOException {
+        var hubs = nodes().stream().map(node -> node.place().peer()).toList();
+        return start(
+                place, List.of("--node-role=edge", "--nodes", String.join(",", hubs)), size() + 1);
+    }
+
     public synchronized int size() {
         return members.size();
     }

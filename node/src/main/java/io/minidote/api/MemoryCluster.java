@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Opens replicas that keep their data in memory, and reach only each other.
 final class MemoryCluster {
@@ -21,16 +22,29 @@ final class MemoryCluster {
     private MemoryCluster() {}
 
     /// Returns when all replicas serve. After a failure none stays open.
-    static List<Minidote> open(List<String> names, Configuration given) {
-        var nodes = addresses(names);
-        var common = given.with(Setting.JOIN_EXPECT, 0).with(Setting.JOIN, List.of());
+    static List<Minidote> open(List<String> hubs, List<String> edges, Configuration given) {
+        if (hubs.isEmpty() && !edges.isEmpty()) {
+            throw new IllegalArgumentException("the edges %s need a hub".formatted(edges));
+        }
+        var all = addresses(Stream.concat(hubs.stream(), edges.stream()).toList());
+        var nodes = all.subList(0, hubs.size());
+        var common =
+                given.with(Setting.NODE_ROLE, "hub")
+                        .with(Setting.JOIN_EXPECT, 0)
+                        .with(Setting.JOIN, List.of());
         common = unlessSet(common, Setting.SHUTDOWN_TIMEOUT, SHUTDOWN);
         common = unlessSet(common, Setting.TEST_FAULTS, true);
         var network = new MemoryNetwork();
         var opened = new ArrayList<Minidote>();
         try {
-            for (var name : names) {
-                var own = common.with(Setting.NODES, nodes).with(Setting.NODE_NAME, name);
+            for (var address : all) {
+                var own = common.with(Setting.NODES, nodes).with(Setting.NODE_NAME, address.name());
+                if (!nodes.contains(address)) {
+                    own =
+                            own.with(Setting.NODE_ROLE, "edge")
+                                    .with(Setting.PEER_HOST, address.host())
+                                    .with(Setting.PEER_PORT, address.port());
+                }
                 opened.add(Minidote.over(Node.inMemory(own, network)));
                 if (opened.size() == 1) {
                     opened.getFirst().node().found(); // no other replica has data

@@ -3,6 +3,7 @@ package io.minidote.api;
 import io.minidote.base.Bytes;
 import io.minidote.base.Fingerprint;
 import io.minidote.base.NullCheck;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Key;
@@ -13,6 +14,7 @@ import io.minidote.node.Administration;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
 import io.minidote.node.Setting;
+import io.minidote.node.report.UplinkReport;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
 import io.minidote.replica.NamedRequest;
@@ -109,8 +111,16 @@ public final class Minidote extends Database implements AutoCloseable {
 
     /// The same with settings for all replicas, as in [#inMemory(Configuration)].
     public static List<Minidote> inMemory(List<String> names, Configuration configuration) {
+        return inMemory(names, List.of(), configuration);
+    }
+
+    /// The same with edges, which follow the hubs in the result.
+    public static List<Minidote> inMemory(
+            List<String> names, List<String> edges, Configuration configuration) {
         return MemoryCluster.open(
-                NullCheck.copy(names, "names"), NullCheck.of(configuration, "configuration"));
+                NullCheck.copy(names, "names"),
+                NullCheck.copy(edges, "edges"),
+                NullCheck.of(configuration, "configuration"));
     }
 
     void awaitOrClose() {
@@ -167,6 +177,20 @@ public final class Minidote extends Database implements AutoCloseable {
     /// The node itself: administration, configuration, and what a door needs.
     public Node node() {
         return node;
+    }
+
+    /// The state of this edge's link to the hubs. It covers all updates that have been answered.
+    ///
+    /// @throws NotDone.Refused if this node is no edge
+    public EdgeState edgeState() {
+        if (!node.configuration().isEdge()) {
+            throw new NotDone.Refused("this node is a hub; an edge has node.role = edge");
+        }
+        demandRunning();
+        var status = node.status().orElseThrow(() -> NotDone.because(notServing()));
+        var uplink = UplinkReport.of(status, node.view().clock());
+        return new EdgeState(
+                uplink.hub().map(ReplicaId::name), uplink.sinceContact(), uplink.unsent());
     }
 
     // --- the two operations

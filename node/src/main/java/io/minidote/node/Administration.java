@@ -307,7 +307,7 @@ public final class Administration {
                                 response instanceof Response.Inspected(var status)
                                         ? new Answer.Told(
                                                 holds
-                                                        ? new UpgradeReport(status.upgrade()).text()
+                                                        ? new UpgradeReport(status).text()
                                                         : "the format level is not held: it rises once all members run this release")
                                         : failed(word, response)),
                 id -> new Input.ChangeLevelHold(id, holds));

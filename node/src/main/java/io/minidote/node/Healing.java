@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -48,8 +49,7 @@ final class Healing {
         while (true) {
             var passed = Duration.ofNanos(System.nanoTime() - began);
             switch (node.askAndWait(Input.Inspect::new)) {
-                case Response.Inspected(var status) ->
-                        behind.removeIf(peer -> isTogether(peer, status, passed));
+                case Response.Inspected(var status) -> note(status, passed);
                 case Response.Stopped(var why) -> {
                     return "; " + why;
                 }
@@ -63,6 +63,16 @@ final class Healing {
                         .formatted(Readable.time(timeout), String.join(", ", behind));
             }
             LockSupport.parkNanos(LOOK_EVERY.toNanos());
+        }
+    }
+
+    private void note(Status status, Duration passed) {
+        var hubs = status.membership().hubs().stream().map(ReplicaId::name).toList();
+        var together = behind.stream().filter(peer -> isTogether(peer, status, passed)).toList();
+        together.forEach(behind::remove);
+        // An edge talks to one hub only.
+        if (node.configuration().isEdge() && together.stream().anyMatch(hubs::contains)) {
+            hubs.forEach(behind::remove);
         }
     }
 

@@ -6,6 +6,7 @@ import io.minidote.node.report.Departure;
 import io.minidote.node.report.PeerBacklog;
 import io.minidote.node.report.SitesReport;
 import io.minidote.node.report.StatusReport;
+import io.minidote.node.report.UplinkReport;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 /// @param inboxBytes peers' messages that wait for the writer thread
 /// @param droppedMessages messages of peers that did not fit into the inbox
 /// @param malformedMessages messages of peers that made no sense
+/// @param uplink present at an edge
 /// @param updates from the request of an update to its answer, which includes the sync of the log
 /// @param syncs of the log
 /// @param refusals of requests, by the limit that was reached
@@ -47,6 +49,7 @@ public record NodeStatistics(
         long malformedMessages,
         Optional<LinkStatus> link,
         SitesReport sites,
+        Optional<UplinkReport> uplink,
         Latencies updates,
         Latencies syncs,
         SortedMap<String, Long> refusals) {
@@ -110,6 +113,7 @@ public record NodeStatistics(
                 report.malformed(),
                 report.link(),
                 report.sites(),
+                report.uplink(),
                 latencies(gateway.updates()),
                 latencies(loop.writer().syncs()),
                 gateway.refusals().counts());
@@ -118,6 +122,13 @@ public record NodeStatistics(
     /// Whether a node has left, or was forgotten or expelled. `nodes` may still name it.
     public boolean hasDeparted(String name) {
         return Departure.of(replica, name).isPresent();
+    }
+
+    /// Whether a node is not connected, and need not be: it is an edge, or this node is one.
+    public boolean isExcused(String name) {
+        var isEdge = replica.membership().edges().keySet().stream().map(ReplicaId::name);
+        return (uplink.isPresent() || isEdge.anyMatch(name::equals))
+                && link.map(it -> it.peers().get(name)).filter(it -> it.connected()).isEmpty();
     }
 
     /// The backlog of each peer, by its name.

@@ -10,6 +10,7 @@ import io.minidote.node.report.ShardStatus;
 import io.minidote.node.report.SitesReport;
 import io.minidote.node.report.StatusReport;
 import io.minidote.node.report.StrongReport;
+import io.minidote.node.report.UplinkReport;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
 import io.minidote.runtime.Loop;
@@ -57,6 +58,7 @@ final class Reports {
                 certificates(node),
                 runtime.link.map(here -> here.status()),
                 SitesReport.of(replica, loop.statusReader().traffic().totals()),
+                uplink(node, replica),
                 runtime.cuttable.map(here -> here.cuts()).orElseGet(TreeSet::new),
                 loop.capacities().reports(),
                 runtime.reissuer.progress(),
@@ -64,6 +66,12 @@ final class Reports {
                 runtime.storage.folder().isPresent()
                         ? unprotected(runtime.configuration)
                         : List.of()); // in memory there are no ports
+    }
+
+    private static Optional<UplinkReport> uplink(Node node, Status replica) {
+        return node.configuration().isEdge()
+                ? Optional.of(UplinkReport.of(replica, node.view().clock()))
+                : Optional.empty();
     }
 
     private static List<String> unprotected(Configuration configuration) {

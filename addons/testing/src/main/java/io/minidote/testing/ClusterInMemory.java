@@ -1,6 +1,7 @@
 package io.minidote.testing;
 
 import io.minidote.api.Minidote;
+import io.minidote.node.Configuration;
 import java.lang.reflect.ParameterizedType;
 import java.util.Arrays;
 import java.util.List;
@@ -37,10 +38,7 @@ final class ClusterInMemory implements ParameterResolver {
     public Object resolveParameter(ParameterContext parameter, ExtensionContext test) {
         var replicas =
                 test.getStore(OURS)
-                        .computeIfAbsent(
-                                Cluster.class,
-                                _ -> new Cluster(Minidote.inMemory(List.of(names(test)))),
-                                Cluster.class)
+                        .computeIfAbsent(Cluster.class, _ -> new Cluster(open(test)), Cluster.class)
                         .replicas();
         if (parameter.getParameter().getType() == List.class) {
             return replicas;
@@ -58,14 +56,18 @@ final class ClusterInMemory implements ParameterResolver {
         return replicas.get((int) earlier);
     }
 
-    private static String[] names(ExtensionContext test) {
+    private static List<Minidote> open(ExtensionContext test) {
         return test.getElement()
                 .flatMap(each -> AnnotationSupport.findAnnotation(each, MinidoteTest.class))
                 .or(() ->
                         test.getTestClass()
                                 .flatMap(each ->
                                         AnnotationSupport.findAnnotation(each, MinidoteTest.class)))
-                .map(MinidoteTest::replicas)
-                .orElseGet(() -> new String[] {"minidote"});
+                .map(it ->
+                        Minidote.inMemory(
+                                List.of(it.replicas()),
+                                List.of(it.edges()),
+                                Configuration.defaults()))
+                .orElseGet(() -> Minidote.inMemory(List.of("minidote")));
     }
 }

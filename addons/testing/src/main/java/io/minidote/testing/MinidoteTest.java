@@ -27,4 +27,7 @@ public @interface MinidoteTest {
 
     /// The names of the replicas.
     String[] replicas() default {"minidote"};
+
+    /// The names of further replicas that are edges. They follow the others.
+    String[] edges() default {};
 }

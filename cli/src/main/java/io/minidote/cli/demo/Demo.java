@@ -86,7 +86,8 @@ public final class Demo {
                             new NodesJoin(),
                             new NamesAreUsedAgain(),
                             new ForgottenComeBack(),
-                            new LocksHaveOneHolder());
+                            new LocksHaveOneHolder(),
+                            new EdgesWorkOffline());
             for (var i = 0; i < findings.size(); i++) {
                 if (!show(i + 1, findings.get(i), stage)) {
                     say("%d of %d held; the others were not checked", i, findings.size());

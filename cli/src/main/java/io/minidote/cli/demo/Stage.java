@@ -103,6 +103,11 @@ final class Stage {
         return cluster.join(LocalCluster.place(folder, name, ports.get(0), ports.get(1)), 0);
     }
 
+    NodeProcess startEdge(String name) throws IOException {
+        var ports = FreePorts.find(2);
+        return cluster.addEdge(LocalCluster.place(folder, name, ports.get(0), ports.get(1)));
+    }
+
     /// The replica id of a node, which distinguishes it from earlier replicas of the same name.
     String replica(int index) throws IOException {
         return info(index, "replica");

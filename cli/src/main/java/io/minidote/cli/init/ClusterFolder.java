@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// The folder that `minidote init` writes, with one folder for each machine. All checks precede the
@@ -29,40 +30,72 @@ public final class ClusterFolder {
     /// Creates the folder, or brings it up to date.
     ///
     /// @param nodes as in `--nodes`; machines that the folder has may be left out
+    /// @param edges as in `--edges`, if it was given
     /// @param shards empty for those of the folder, or none
     /// @param caKey empty if the authority's key is in the folder
     /// @param from the folder of a database that will move to this one
     /// @throws InitRefused before anything is written
     public void write(
-            String nodes, Optional<Integer> shards, Optional<Path> caKey, Optional<Path> from)
+            String nodes,
+            Optional<String> edges,
+            Optional<Integer> shards,
+            Optional<Path> caKey,
+            Optional<Path> from)
             throws IOException, InterruptedException {
         var old = from.isEmpty() ? null : OldFolder.read(from.get(), folder);
         var before = read(shards, old == null ? 0 : old.plan().shards());
         var isNew = before.members().isEmpty();
+        var edgesBefore = isNew ? EdgePlan.NONE : readEdges(before);
         var machines = Machine.parseList(nodes);
+        var devices = EdgePlan.parseList(edges.orElse(""));
+        if (edges.isPresent() && devices.isEmpty()) {
+            throw new InitRefused("--edges is empty; name the edges, as in --edges shop17,shop18");
+        }
         var plan =
                 before.with(
                         old != null && isNew && machines.isEmpty() ? old.machines() : machines,
-                        old == null ? List.of() : old.plan().members());
+                        old == null ? List.of() : old.plan().members(),
+                        !isNew && before.isOnLoopback() ? edgesBefore.edges() : List.of());
         if (plan.members().isEmpty()) {
             throw new InitRefused(
-                    "name the machines of the cluster, as in --nodes a@10.0.0.1,b@10.0.0.2,c@10.0.0.3");
+                    "%sname the machines of the cluster, as in --nodes a@10.0.0.1,b@10.0.0.2,c@10.0.0.3",
+                    edges.isEmpty()
+                            ? ""
+                            : "edges need hubs, but %s has no %s; name the folder of an earlier run, or "
+                                    .formatted(folder, Plan.FILE));
         }
         if (isNew && old == null && caKey.isPresent()) {
             throw new InitRefused(
                     "--ca-key is for a folder of an earlier run, but %s has no %s",
                     folder, Plan.FILE);
         }
-        var added = plan.names().stream().filter(name -> before.at(name).isEmpty()).toList();
+        var edgePlan = edgesBefore.with(devices, plan);
+
+        // An enrolment changes no folder but those of the named edges.
+        var isEnrolment = edges.isPresent() && plan.equals(before);
+        var hubs = isEnrolment ? List.<Member>of() : plan.machines();
+        var named =
+                edgePlan.edges().stream()
+                        .filter(edge ->
+                                !isEnrolment
+                                        || devices.stream()
+                                                .anyMatch(it -> it.name().equals(edge.name())))
+                        .toList();
+        var all = Stream.concat(hubs.stream(), named.stream()).toList();
+        var added =
+                all.stream()
+                        .map(Member::name)
+                        .filter(name -> before.at(name).isEmpty() && !edgesBefore.has(name))
+                        .toList();
         added.forEach(this::requireUnused);
         var uncertified =
-                plan.names().stream()
-                        .filter(name ->
-                                added.contains(name) || lacksCertificate(folder.resolve(name)))
-                        .map(name -> plan.at(name).getFirst())
+                all.stream()
+                        .filter(each ->
+                                added.contains(each.name())
+                                        || lacksCertificate(folder.resolve(each.name())))
                         .toList();
 
-        try (var secrets = new Secrets(folder)) {
+        try (var secrets = new Secrets(folder, edgePlan)) {
             if (isNew) {
                 if (old == null) {
                     secrets.found(uncertified);
@@ -78,14 +111,23 @@ public final class ClusterFolder {
                 createPrivate(folder.resolve(name));
             }
             // From here on, another run completes an interrupted one.
-            record(before, plan);
+            record(Plan.FILE, plan.print(), before.members(), plan.members());
+            record(EdgePlan.FILE, edgePlan.print(), edgesBefore.edges(), edgePlan.edges());
             for (var machine : uncertified) {
                 secrets.write(machine.name());
                 out.println("wrote " + folder.resolve(machine.name()));
             }
+            writeTexts(plan, edgePlan, all, secrets);
         }
-        writeTexts(plan);
-        new NextSteps(folder, plan, old, out).print(uncertified, isNew);
+        if (!isEnrolment) {
+            new NextSteps(folder, plan, old, out)
+                    .print(uncertified.stream().filter(hubs::contains).toList(), isNew);
+        } else if (uncertified.isEmpty()) {
+            out.printf("%s has these edges already%n", folder.resolve(EdgePlan.FILE));
+        }
+        new EdgeSteps(folder, plan, edgePlan, out)
+                .print(uncertified.stream().filter(named::contains).toList());
+        out.flush();
     }
 
     /// The plan of the earlier runs; without members if there was none.
@@ -123,13 +165,22 @@ public final class ClusterFolder {
         return plan;
     }
 
+    private EdgePlan readEdges(Plan hubs) throws IOException {
+        var file = folder.resolve(EdgePlan.FILE);
+        return exists(file) ? parse(file, text -> EdgePlan.parse(text, hubs)) : EdgePlan.NONE;
+    }
+
     static Plan parse(Path file) throws IOException {
+        return parse(file, Plan::parse);
+    }
+
+    private static <T> T parse(Path file, Function<String, T> parser) throws IOException {
         var text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
         try {
             if (text.contains("\0")) {
                 throw new InitRefused("save the file as UTF-8");
             }
-            return Plan.parse(text);
+            return parser.apply(text);
         } catch (InitRefused wrong) {
             throw new InitRefused("%s: %s", file, String.valueOf(wrong.getMessage()));
         }
@@ -168,35 +219,46 @@ public final class ClusterFolder {
     }
 
     /// Appends the new nodes, so that comments in the file stay.
-    private void record(Plan before, Plan plan) throws IOException {
-        var file = folder.resolve(Plan.FILE);
-        if (before.members().isEmpty()) {
-            GeneratedFiles.replace(file, plan.print());
-        } else if (!plan.equals(before)) {
-            var lines = plan.print().lines().toList();
-            var added =
-                    lines.subList(
-                            lines.size() - plan.members().size() + before.members().size(),
-                            lines.size());
+    ///
+    /// @param whole the text of a new file, with a line for each node
+    private void record(String name, String whole, List<Member> before, List<Member> now)
+            throws IOException {
+        var file = folder.resolve(name);
+        if (now.equals(before)) {
+            return;
+        }
+        if (before.isEmpty()) {
+            GeneratedFiles.replace(file, whole);
+        } else {
+            var lines = whole.lines().toList();
+            var added = lines.subList(lines.size() - now.size() + before.size(), lines.size());
             var text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8).stripTrailing();
             GeneratedFiles.replace(file, text + "\n" + String.join("\n", added) + "\n");
             out.println("updated " + file);
         }
     }
 
-    private void writeTexts(Plan plan) throws IOException {
+    /// @param machines a node of each machine whose folder may change
+    private void writeTexts(Plan plan, EdgePlan edges, List<Member> machines, Secrets secrets)
+            throws IOException {
         var templates = new Templates(plan);
         var files = new GeneratedFiles(folder, out::println);
-        files.write(templates.common());
-        for (var name : plan.names()) {
-            var own = folder.resolve(name);
-            if (Files.isDirectory(own)) {
-                files.write(templates.of(name));
-                compareSecrets(own);
-            } else {
+        if (!edges.edges().containsAll(machines)) {
+            files.write(templates.common());
+        }
+        for (var machine : machines) {
+            var own = folder.resolve(machine.name());
+            if (!Files.isDirectory(own)) {
                 out.printf(
                         "skipped %s, which is not here; if it is lost, create it empty and run this again%n",
                         own);
+            } else if (edges.has(machine.name())) {
+                files.write(templates.of(machine, edges.neighbours(machine)));
+                secrets.writeOwnPassword(machine.name());
+                compareSecrets(own, List.of(Secrets.CA));
+            } else {
+                files.write(templates.of(machine.name()));
+                compareSecrets(own, List.of(Secrets.PASSWORD, Secrets.CA));
             }
         }
         if (files.hasUpdated()) {
@@ -205,8 +267,8 @@ public final class ClusterFolder {
     }
 
     /// Restores a missing copy of the password or the authority, and reports a differing one.
-    private void compareSecrets(Path own) throws IOException {
-        for (var name : List.of(Secrets.PASSWORD, Secrets.CA)) {
+    private void compareSecrets(Path own, List<String> names) throws IOException {
+        for (var name : names) {
             var original = folder.resolve(name);
             if (Files.isReadable(original)) {
                 Secrets.copy(original, own.resolve(name));

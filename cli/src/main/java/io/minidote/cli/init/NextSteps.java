@@ -131,7 +131,7 @@ record NextSteps(Path folder, Plan plan, @Nullable OldFolder old, PrintWriter ou
         return quoted(path.matches("(?s)(-|[^/]*:).*") ? "./" + path : path);
     }
 
-    private static String quoted(String word) {
+    static String quoted(String word) {
         return word.matches("[A-Za-z0-9._/:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 }

@@ -34,8 +34,7 @@ record OldFolder(Path path, Plan plan) {
 
     /// Its machines, without their ports.
     List<Machine> machines() {
-        return plan.names().stream()
-                .map(name -> plan.at(name).getFirst())
+        return plan.machines().stream()
                 .map(first -> new Machine(first.name(), first.host(), List.of(), first.site()))
                 .toList();
     }

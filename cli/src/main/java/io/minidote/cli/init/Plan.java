@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// All nodes of a database. Each machine runs one node of each shard.
 ///
@@ -22,13 +23,7 @@ record Plan(int shards, List<Member> members) {
 
     /// Reads [#FILE].
     static Plan parse(String text) {
-        var members =
-                text.replace("\uFEFF", "")
-                        .lines()
-                        .map(line -> line.replaceFirst("#.*", "").strip())
-                        .filter(line -> !line.isEmpty())
-                        .map(Plan::parseLine)
-                        .toList();
+        var members = parseLines(text);
         if (members.isEmpty()) {
             throw new InitRefused("it has no nodes");
         }
@@ -46,7 +41,16 @@ record Plan(int shards, List<Member> members) {
                                 : " for each shard, in their order and with one host and site");
             }
         }
-        return plan.with(List.of(), List.of());
+        return plan.with(List.of(), List.of(), List.of());
+    }
+
+    static List<Member> parseLines(String text) {
+        return text.replace("\uFEFF", "")
+                .lines()
+                .map(line -> line.replaceFirst("#.*", "").strip())
+                .filter(line -> !line.isEmpty())
+                .map(Plan::parseLine)
+                .toList();
     }
 
     private static Member parseLine(String whole) {
@@ -105,7 +109,8 @@ record Plan(int shards, List<Member> members) {
     /// The same with those of the machines that it lacks.
     ///
     /// @param old the nodes of another database, whose ports are taken
-    Plan with(List<Machine> machines, List<Member> old) {
+    /// @param edges those on this machine, whose ports are taken
+    Plan with(List<Machine> machines, List<Member> old, List<Member> edges) {
         var added = new ArrayList<Machine>();
         var names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
         for (var machine : machines) {
@@ -120,7 +125,7 @@ record Plan(int shards, List<Member> members) {
                             .findFirst();
             known.ifPresentOrElse(member -> requireSame(member, machine), () -> added.add(machine));
         }
-        var ports = new Ports(members, old);
+        var ports = new Ports(Stream.concat(members.stream(), edges.stream()).toList(), old);
         added.forEach(ports::reserve);
         var all = new ArrayList<>(members);
         added.forEach(
@@ -148,22 +153,26 @@ record Plan(int shards, List<Member> members) {
         }
     }
 
-    private static void check(List<Member> members) {
+    static void requireNoFile(String name) {
         var files =
                 Set.of(
                         FILE,
+                        EdgePlan.FILE,
                         Secrets.CA,
                         Secrets.CA_KEY,
                         Secrets.PASSWORD,
                         Secrets.CERTIFICATE,
                         Templates.CLIENTS,
                         Templates.PROMETHEUS);
+        if (files.contains(name.toLowerCase(Locale.ROOT))) {
+            throw new InitRefused(
+                    "'%s' is the name of a file in the folder; give the node another one", name);
+        }
+    }
+
+    private static void check(List<Member> members) {
         for (var member : members) {
-            if (files.contains(member.name().toLowerCase(Locale.ROOT))) {
-                throw new InitRefused(
-                        "'%s' is the name of a file in the folder; give the node another one",
-                        member.name());
-            }
+            requireNoFile(member.name());
             var first = members.getFirst();
             if (member.host().isLoopback() != first.host().isLoopback()) {
                 throw new InitRefused(
@@ -177,9 +186,19 @@ record Plan(int shards, List<Member> members) {
         return IntStream.rangeClosed(Math.min(1, shards), shards).boxed().toList();
     }
 
+    /// Whether all nodes run on one machine, which no other one reaches.
+    boolean isOnLoopback() {
+        return members.getFirst().host().isLoopback();
+    }
+
     /// Of the machines.
     List<String> names() {
         return members.stream().map(Member::name).distinct().toList();
+    }
+
+    /// The first node of each machine.
+    List<Member> machines() {
+        return names().stream().map(name -> at(name).getFirst()).toList();
     }
 
     /// The nodes of a machine.

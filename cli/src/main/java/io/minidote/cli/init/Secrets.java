@@ -27,19 +27,26 @@ final class Secrets implements AutoCloseable {
     private static final int PASSWORD_BYTES = 18;
 
     private final Path folder;
+    private final EdgePlan edges;
     private final Path made = Files.createTempDirectory("minidote-init-");
 
     /// @param folder of the cluster
-    Secrets(Path folder) throws IOException {
+    /// @param edges of the cluster; each gets a certificate for its role, and a password of its own
+    Secrets(Path folder, EdgePlan edges) throws IOException {
         this.folder = folder;
+        this.edges = edges;
     }
 
     /// Makes an authority, a password, and a certificate for each machine.
     void found(List<Member> machines) throws IOException, InterruptedException {
         issue(machines, folder, List.of());
+        newPassword(made.resolve(PASSWORD));
+    }
+
+    private static void newPassword(Path file) throws IOException {
         var password = new byte[PASSWORD_BYTES];
         new SecureRandom().nextBytes(password);
-        Files.writeString(made.resolve(PASSWORD), HexFormat.of().formatHex(password) + "\n");
+        Files.writeString(file, HexFormat.of().formatHex(password) + "\n");
     }
 
     /// Makes certificates of the folder's authority.
@@ -66,11 +73,12 @@ final class Secrets implements AutoCloseable {
             throw new InitRefused(
                     "%s can't be read; name the authority's key with --ca-key FILE", caKey);
         }
-        for (var name : List.of(CA, PASSWORD)) {
+        var areEdges = machines.stream().map(Member::name).allMatch(edges::has);
+        for (var name : areEdges ? List.of(CA) : List.of(CA, PASSWORD)) {
             if (!Files.isReadable(origin.resolve(name))) {
                 throw new InitRefused(
-                        "%s can't be read; copy it there from the folder of any node",
-                        origin.resolve(name));
+                        "%s can't be read; copy it there from the folder of any machine in %s",
+                        origin.resolve(name), Plan.FILE);
             }
         }
         Files.copy(origin.resolve(CA), made.resolve(CA));
@@ -81,11 +89,12 @@ final class Secrets implements AutoCloseable {
             throws IOException, InterruptedException {
         var command = new ArrayList<>(List.of(script().toString()));
         command.addAll(options);
-        command.add("--nodes");
-        command.add(
-                machines.stream()
-                        .map(each -> each.name() + "@" + each.host())
-                        .collect(Collectors.joining(",")));
+        machines.stream()
+                .collect(
+                        Collectors.groupingBy(
+                                each -> edges.has(each.name()) ? "--edges" : "--nodes",
+                                Collectors.mapping(this::entry, Collectors.joining(","))))
+                .forEach((option, list) -> command.addAll(List.of(option, list)));
         command.add(made.toString());
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
@@ -93,6 +102,11 @@ final class Secrets implements AutoCloseable {
         if (process.waitFor() != 0) {
             throw new InitRefused("%s", output.strip().replace(made.toString(), origin.toString()));
         }
+    }
+
+    private String entry(Member machine) {
+        var hasSite = edges.has(machine.name()) && !machine.site().isEmpty();
+        return machine.name() + "@" + machine.host() + (hasSite ? "/" + machine.site() : "");
     }
 
     /// The class path of an installation is `lib/minidote.jar`.
@@ -122,7 +136,18 @@ final class Secrets implements AutoCloseable {
         for (var name : List.of(KEY, CERTIFICATE, CA)) {
             copy(made.resolve(machine).resolve(name), folder.resolve(machine).resolve(name));
         }
-        copy(folder.resolve(PASSWORD), folder.resolve(machine).resolve(PASSWORD));
+        if (edges.has(machine)) {
+            writeOwnPassword(machine);
+        } else {
+            copy(folder.resolve(PASSWORD), folder.resolve(machine).resolve(PASSWORD));
+        }
+    }
+
+    /// Keeps an existing password.
+    void writeOwnPassword(String edge) throws IOException {
+        var password = made.resolve("." + PASSWORD);
+        newPassword(password);
+        copy(password, folder.resolve(edge).resolve(PASSWORD));
     }
 
     /// Keeps an existing file. Only certificates are readable by other users.

@@ -4,9 +4,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// The texts that follow from a plan. They contain no secret and no absolute path.
 record Templates(Plan plan) {
@@ -26,19 +28,46 @@ record Templates(Plan plan) {
     /// The files of a machine, by their paths from the cluster's folder.
     SequencedMap<String, String> of(String name) throws IOException {
         var files = new LinkedHashMap<String, String>();
-        plan.at(name).forEach(member -> files.put(member.settings(), settings(member)));
+        for (var member : plan.at(name)) {
+            files.put(member.settings(), settings(member, plan.of(member.shard()), plan.members()));
+        }
         if (plan.shards() > 0) {
             files.put(name + "/haproxy.cfg", balancer(name));
         }
-        try (var script = Objects.requireNonNull(Templates.class.getResourceAsStream(SERVICE))) {
-            files.put(
-                    name + "/" + SERVICE,
-                    new String(script.readAllBytes(), StandardCharsets.UTF_8));
-        }
+        files.put(name + "/" + SERVICE, service());
         return files;
     }
 
-    private String settings(Member member) {
+    /// The files of an edge, by their paths from the cluster's folder.
+    SequencedMap<String, String> of(Member edge, List<Member> neighbours) throws IOException {
+        var reachable =
+                neighbours.stream()
+                        .filter(each -> plan.isOnLoopback() || !each.host().isLoopback());
+        var peers = Stream.concat(plan.members().stream(), reachable).toList();
+        var files = new LinkedHashMap<String, String>();
+        files.put(
+                edge.settings(),
+                settings(edge, peers, List.of(edge))
+                        + """
+
+                        # The certificate has the role and the site, too. They can't change.
+                        node.role = "edge"
+                        peer.port = %s
+                        """
+                                .formatted(edge.peers()));
+        files.put(edge.name() + "/" + SERVICE, service());
+        return files;
+    }
+
+    private static String service() throws IOException {
+        try (var script = Objects.requireNonNull(Templates.class.getResourceAsStream(SERVICE))) {
+            return new String(script.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    /// @param peers the nodes in `nodes`
+    /// @param consoles the nodes that its console shows
+    private String settings(Member member, List<Member> peers, List<Member> consoles) {
         var text =
                 """
                 # `minidote serve --help` lists all settings.
@@ -65,7 +94,7 @@ record Templates(Plan plan) {
                 """
                         .formatted(
                                 member.name(),
-                                plan.of(member.shard()).stream()
+                                peers.stream()
                                         .map(each ->
                                                 each.name() + "@" + each.host().at(each.peers()))
                                         .collect(Collectors.joining(",")),
@@ -76,7 +105,7 @@ record Templates(Plan plan) {
                                         ? "http.names = \"%s\"\n".formatted(member.host())
                                         : "",
                                 member.shard() == 0 ? "" : "../",
-                                consoles());
+                                consoles(consoles));
         if (!member.site().isEmpty()) {
             text += "\nnode.site = \"%s\"\n".formatted(member.site());
         }
@@ -101,8 +130,8 @@ record Templates(Plan plan) {
                                         .collect(Collectors.joining(",")));
     }
 
-    private String consoles() {
-        return plan.members().stream()
+    private static String consoles(List<Member> members) {
+        return members.stream()
                 .map(each -> "https://" + each.host().at(each.http()))
                 .collect(Collectors.joining(","));
     }

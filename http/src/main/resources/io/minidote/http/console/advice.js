@@ -1,6 +1,7 @@
 // Problems that need the operator's attention, and their remedies.
 
 import { h } from './dom.js';
+import { isEdge, uplinkTroubles } from './edges.js';
 import { bytes, duration } from './numbers.js';
 
 const short = replica => replica.split('#')[0];
@@ -10,6 +11,8 @@ export const isPresent = member => !['retired', 'left', 'forgotten', 'expelled']
 export function advice(status) {
   const found = [...troubles(status)];
   if (found.length === 0) {
+    if (status.node_role === 'edge') return [line('good', `This edge is online, through ${status.uplink}.`, '')];
+    if (status.members.some(isEdge)) return [line('good', 'All hubs are connected and up to date.', '')];
     const others = status.members.filter(member => !member.self && member.state === 'member').length;
     return [line('good', others ? 'All members are connected and up to date.' : 'This node serves. It has no other members.', '')];
   }
@@ -33,6 +36,7 @@ function* troubles(status) {
   if (status.not_ready && status.not_ready_reasons?.join() !== 'loading') {
     yield ['bad', 'This node is not ready', `Load balancers and Sentinel clients avoid it: ${status.not_ready}`];
   }
+  yield* uplinkTroubles(status);
   if (status.copies?.shortage) {
     yield ['bad', `Writes are refused: ${status.copies.shortage}`, 'Start the other nodes, or check their disks and the network.'];
   }
@@ -98,7 +102,8 @@ function* troubles(status) {
   if (status.clock_trouble) {
     yield ['warn', `The clocks differ: ${status.clock_trouble}`, 'Set the clocks of the machines, best by NTP. Until then, later writes may lose.'];
   }
-  const others = status.members.filter(member => !member.self && isPresent(member));
+  // The links of edges come and go.
+  const others = status.members.filter(member => !member.self && isPresent(member) && !isEdge(member) && status.node_role !== 'edge');
   const cut = others.filter(member => member.cut_off);
   const down = others.filter(member => !member.cut_off && member.connected === false);
   const behind = others.filter(member => !member.cut_off && member.connected && member.lag_seconds > 10);

@@ -3,6 +3,7 @@
 import { h, toast } from './dom.js';
 import { administer } from './api.js';
 import { advice, isPresent } from './advice.js';
+import { edgeList, isEdge } from './edges.js';
 import { bytes, count, duration } from './numbers.js';
 import { replicasOfKey } from './replicas.js';
 import { shards } from './shards.js';
@@ -20,17 +21,19 @@ const ON_THE_WAY_IF_DISTANT = 3;
 
 export function clusterView(state) {
   const status = withCuts(state);
-  const members = status.members.filter(isPresent).map(withLag(status)).sort(bySiteAndName);
+  const all = status.members.filter(isPresent).map(withLag(status)).sort(bySiteAndName);
+  const members = all.filter(member => !isEdge(member)).map(withoutIdleLink(status));
   return [
     h('div', { class: 'advice', 'data-key': 'advice' }, advice(status)),
     state.shards && shards(state.shards),
     h('div', { class: 'columns', 'data-key': 'map' },
       siteNames(members).filter(Boolean).length > 1 ? sites(state, status, members)
-        : members.length > 1 && members.length <= ON_MAP ? map(state, members) : wall(members),
+        : members.length > 1 && members.length <= ON_MAP ? map(state, members) : wall(members, all.length > members.length),
       replicasOfKey(state)),
+    edges(state, members, all.filter(isEdge)),
     charts(state.pulse),
     h('section', { class: 'card', 'data-key': 'members' },
-      h('div', { class: 'head' }, h('h2', {}, 'Members'),
+      h('div', { class: 'head' }, h('h2', {}, all.length > members.length ? 'Hubs' : 'Members'),
         h('span', { class: 'quiet small' }, `cluster ${status.cluster}`)),
       h('div', { class: 'scroll' }, table(state, members))),
     strongKeys(status.strong),
@@ -55,6 +58,10 @@ function withLag(status) {
   return member => ({ ...member, lags: member.lag_seconds > (member.site === here ? ON_THE_WAY : ON_THE_WAY_IF_DISTANT) });
 }
 
+// An edge talks to one hub. The others are not down, and it knows little of them.
+const withoutIdleLink = status => hub => (status.node_role === 'edge' && hub.name !== status.uplink
+  ? { name: hub.name, replica: hub.replica, site: hub.site, state: hub.state, cut_off: hub.cut_off, isIdle: true } : hub);
+
 // Numeric order: n2 precedes n10.
 const names = new Intl.Collator('en', { numeric: true });
 const bySiteAndName = (a, b) => names.compare(a.site ?? '', b.site ?? '') || names.compare(a.name, b.name);
@@ -64,13 +71,13 @@ const short = replica => replica.split('#')[0];
 const condition = member => (!member.self && member.connected === false ? 'bad' : member.lags ? 'warn' : '');
 
 // Replaces the map if there are too many members for it, or only one.
-function wall(members) {
+function wall(members, hasEdges) {
   return h('section', { class: 'card' },
     h('div', { class: 'head' }, h('h2', {}, 'Links')),
     members.length > 1
       ? [h('p', { class: 'quiet' }, `${members.filter(each => each.connected).length} of ${members.length - 1} other members are connected.`),
         h('ul', { class: 'wall' }, members.map(each => h('li', { class: 'pill' }, h('span', { class: `dot ${condition(each)}` }), each.name)))]
-      : [h('p', { class: 'quiet' }, 'This node is alone. Another one joins it with:'),
+      : [h('p', { class: 'quiet' }, hasEdges ? 'The cluster has one hub. Another one joins it with:' : 'This node is alone. Another one joins it with:'),
         h('p', { class: 'mono' }, 'minidote serve --node-name NAME --join HOST:7800')]);
 }
 
@@ -80,7 +87,7 @@ function wall(members) {
 function links(state, members) {
   const known = new Map();
   for (const status of state.nodes.values()) {
-    if (!status) continue;
+    if (!status || status.node_role === 'edge') continue;
     const from = short(status.replica);
     for (const member of status.members) {
       if (member.self || member.connected === undefined) continue;
@@ -103,6 +110,19 @@ function sites(state, status, members) {
     heal: ({ a, b }) => heal(state, a.name, b.name),
   };
   return siteMap({ status, statuses: [...state.nodes.values()].filter(Boolean), members, links: links(state, members), describe, cutting });
+}
+
+// An edge goes offline by cutting its links to all hubs.
+function edges(state, hubs, members) {
+  const switching = state.pulse?.test_faults && {
+    isPossible: edge => owning(state, edge.name),
+    offline: async edge => {
+      for (const hub of hubs) await administer(['cut', hub.name], owning(state, edge.name).node);
+      toast(`${edge.name} is offline`);
+    },
+    online: edge => act(owning(state, edge.name).node, ['heal', 'all', '--timeout', '5 s']),
+  };
+  return edgeList({ hubs, edges: members, statuses: [...state.nodes.values()].filter(Boolean), switching });
 }
 
 function map(state, members) {
@@ -138,7 +158,7 @@ function describe(member) {
   const isDown = !member.self && member.connected === false;
   const lacks = member.lacks_updates ?? 0;
   const isBehind = lacks > 0 && member.lags;
-  const said = member.self ? 'this node' : member.state !== 'member' ? member.state
+  const said = member.self ? 'this node' : member.state !== 'member' ? member.state : member.isIdle ? 'hub'
     : isBehind ? `lacks ${count(lacks)} · ${duration(member.lag_seconds)}` : isDown ? 'not heard' : 'up to date';
   return { said, edge: isDown ? 'bad-edge' : isBehind ? 'warn-edge' : '' };
 }

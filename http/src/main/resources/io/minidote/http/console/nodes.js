@@ -69,6 +69,6 @@ export const pills = own => distinct(own).sort((a, b) => a.name.localeCompare(b.
 function condition({ node, name, status, problem }, members) {
   if (!problem) return [status?.serving && !status.not_ready ? '' : 'warn', node ? `The console of ${name}` : 'This page is served by this node'];
   if (problem.status) return [problem.status < 500 ? 'off' : 'warn', problem.message];
-  const isDown = !node || members.some(member => !member.self && member.connected === false && (!status || member.name === name));
+  const isDown = !node || members.some(member => !member.self && member.connected === false && member.role !== 'edge' && (!status || member.name === name));
   return isDown ? ['bad', problem.message] : ['off', `This browser gets ${problem.message}. Its http.consoles must list ${location.origin}.`];
 }

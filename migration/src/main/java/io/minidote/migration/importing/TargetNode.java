@@ -113,12 +113,13 @@ record TargetNode(RespConnection connection, SlotOwner shard) {
                 .orElse("");
     }
 
-    /// The other members that it can reach.
+    /// The other hubs that it can reach. `WAIT` counts no edges.
     List<InfoFields> reachable() {
         return info("replication").members().stream()
                 .filter(member ->
                         member.is("connected", "true")
                                 && member.is("state", "member")
+                                && !member.is("role", "edge")
                                 && !member.is("cut_off", "true"))
                 .toList();
     }

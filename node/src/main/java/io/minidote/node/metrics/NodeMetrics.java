@@ -89,6 +89,7 @@ public final class NodeMetrics {
                     identity(node, metrics);
                     updates(node, metrics);
                     members(node, metrics);
+                    EdgeMetrics.report(node, metrics);
                     copies(node.replica().copies(), metrics);
                     strong(node.replica(), metrics);
                     links(node, metrics);
@@ -306,6 +307,7 @@ public final class NodeMetrics {
         node.replica()
                 .peers()
                 .forEach(peer -> values.put(peer.replica().name(), value.applyAsDouble(peer)));
+        values.keySet().removeIf(node::isExcused);
         return values;
     }
 
@@ -313,7 +315,7 @@ public final class NodeMetrics {
         var up = ofLinks(node, link -> link.connected() ? 1 : 0);
         metrics.gauge(
                 "minidote_link_up",
-                "1 while the link to a member works in both directions, else 0.",
+                "1 while the link to a member works in both directions, else 0. A link of an edge has no 0.",
                 MEMBER,
                 up);
         metrics.gauge(
@@ -429,7 +431,7 @@ public final class NodeMetrics {
                         link.peers()
                                 .forEach((name, peer) ->
                                         values.put(name, value.applyAsDouble(peer))));
-        values.keySet().removeIf(node::hasDeparted);
+        values.keySet().removeIf(name -> node.hasDeparted(name) || node.isExcused(name));
         return values;
     }
 

@@ -32,10 +32,19 @@ public record ComparisonReport(Status status) {
                 : Optional.empty();
     }
 
+    /// Whether this node has a result, or takes part in the comparisons in the background.
+    boolean isExpected() {
+        var hubs = status.membership().hubs();
+        return status.comparison().latest().isPresent()
+                        && status.membership().remaining().size() > 1
+                || hubs.size() > 1 && hubs.contains(status.self());
+    }
+
+    /// The hubs that had to take part and did not. An edge needs only one of them.
     private SortedSet<ReplicaId> absent(Findings findings) {
-        var absent = new TreeSet<>(status.membership().remaining());
-        absent.removeAll(findings.members());
-        return absent;
+        var absent = new TreeSet<>(status.membership().hubs());
+        var hasHub = absent.removeAll(findings.members());
+        return hasHub && status.membership().isEdge(status.self()) ? new TreeSet<>() : absent;
     }
 
     private boolean agree(Findings findings) {
@@ -79,6 +88,15 @@ public record ComparisonReport(Status status) {
         }
         if (!absent(findings).isEmpty()) {
             clauses.add("not compared: " + StatusReport.names(absent(findings)));
+        }
+        var without = new TreeSet<>(status.membership().edges().keySet());
+        without.removeAll(findings.members());
+        if (status.membership().isEdge(status.self()) && absent(findings).isEmpty()) {
+            clauses.add("compared: " + StatusReport.names(findings.members()));
+        } else if (!without.isEmpty() && !status.membership().isEdge(status.self())) {
+            clauses.add(
+                    "without %d %s: run minidote verify there"
+                            .formatted(without.size(), without.size() == 1 ? "edge" : "edges"));
         }
         return String.join("; ", clauses);
     }

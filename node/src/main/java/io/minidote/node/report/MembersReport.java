@@ -7,6 +7,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.link.LinkStatus;
 import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
+import io.minidote.replica.EdgeStatus.Visit;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
 import io.minidote.runtime.Readable;
@@ -27,6 +28,7 @@ import java.util.TreeSet;
 /// @param capacities the size of the data that each peer can hold, by the peer's name
 public record MembersReport(
         Status replica,
+        EdgesReport edges,
         Map<ReplicaId, LagTracker.Lag> lags,
         Optional<LinkStatus> link,
         SortedSet<String> cuts,
@@ -149,6 +151,9 @@ public record MembersReport(
                 .map(replica.upgrade().sites().byMember()::get)
                 .ifPresent(site -> values.put("site", site));
         other.replica()
+                .filter(replica.membership()::isEdge)
+                .ifPresent(edge -> values.putAll(edgeValues(edge)));
+        other.replica()
                 .ifPresent(id -> {
                     values.put("updates", replica.persisted().get(id));
                     values.put("stable", replica.stable().get(id));
@@ -200,6 +205,21 @@ public record MembersReport(
                     }
                 });
         return values;
+    }
+
+    private SequencedMap<String, Object> edgeValues(ReplicaId edge) {
+        var role = replica.membership().role(edge);
+        var values = new LinkedHashMap<String, Object>();
+        values.put("role", role.word());
+        if (!role.site().isEmpty()) {
+            values.put("site", role.site());
+        }
+        contact(edge).ifPresent(contact -> values.putAll(EdgesReport.values(contact)));
+        return values;
+    }
+
+    Optional<Visit> contact(ReplicaId edge) {
+        return Optional.ofNullable(edges.edges().get(edge));
     }
 
     private static SequencedMap<String, Object> ceased(Member member) {

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 
 /// The sites, this node's traffic with them, and its sources: a section of a [StatusReport].
 ///
-/// @param members the remaining members
+/// @param members the remaining hubs; [EdgesReport] has the edges
 /// @param traffic by site, including sites that have no member any more
 /// @param sources the peer that sends the updates of each origin; a relay replaces the chosen
 ///   source
@@ -35,10 +35,13 @@ public record SitesReport(
     public static SitesReport of(Status replica, SortedMap<String, Volume> traffic) {
         var sources = new TreeMap<>(replica.sources());
         sources.putAll(replica.relays());
+        var sites = new TreeMap<>(replica.upgrade().sites().byMember());
+        sources.keySet().removeIf(replica.membership()::isEdge);
+        sites.keySet().removeIf(replica.membership()::isEdge);
         return new SitesReport(
                 replica.self(),
-                List.copyOf(replica.membership().remaining()),
-                replica.upgrade().sites(),
+                List.copyOf(replica.membership().hubs()),
+                new MemberSites(sites),
                 traffic,
                 sources);
     }

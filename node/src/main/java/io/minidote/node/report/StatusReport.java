@@ -43,6 +43,7 @@ import java.util.stream.Collectors;
 /// @param inbox bytes of peers' messages that wait for the loop
 /// @param dropped number of messages for which there was no room
 /// @param malformed number of malformed messages
+/// @param uplink present at an edge
 /// @param cuts the peers that were cut off for a test
 /// @param capacities the size of the data that each peer can hold, by the peer's name
 /// @param aside the progress with the updates of earlier, forgotten replicas of this node
@@ -71,6 +72,7 @@ public record StatusReport(
         CertificateReport certificates,
         Optional<LinkStatus> link,
         SitesReport sites,
+        Optional<UplinkReport> uplink,
         SortedSet<String> cuts,
         Map<String, Capacity> capacities,
         List<ReissueProgress> aside,
@@ -99,7 +101,7 @@ public record StatusReport(
 
     /// The replicas and nodes of the cluster.
     MembersReport cluster() {
-        return new MembersReport(replica, lags, link, cuts, capacities);
+        return new MembersReport(replica, EdgesReport.of(replica), lags, link, cuts, capacities);
     }
 
     // --- the groups of values
@@ -109,6 +111,8 @@ public record StatusReport(
         values.put("replica", replica.self().toString());
         values.put(
                 "cluster", replica.cluster() == 0 ? "none" : "%016x".formatted(replica.cluster()));
+        values.put("node_role", uplink.isPresent() ? "edge" : "hub");
+        uplink.ifPresent(it -> values.putAll(it.values()));
         values.put("phase", Readable.word(replica.phase()));
         switch (serving) {
             case Serving.Yes() -> values.put("serving", true);
@@ -315,7 +319,7 @@ public record StatusReport(
         values.put("members", cluster().members());
         values.put("retired_replicas", replica.membership().retired().size());
         values.putAll(sites.values());
-        values.put("upgrade", new UpgradeReport(replica.upgrade()).values());
+        values.put("upgrade", new UpgradeReport(replica).values());
         values.put("copies", new CopiesReport(replica.copies()).values());
         values.put("strong", strong.values());
         values.putAll(clocks());

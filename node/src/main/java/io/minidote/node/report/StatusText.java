@@ -9,6 +9,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.eviction.EvictionPolicy;
 import io.minidote.membership.Member;
 import io.minidote.membership.Member.Standing;
+import io.minidote.replica.EdgeStatus.Visit;
 import io.minidote.replica.ReplicaAccess.Serving;
 import io.minidote.replica.Status;
 import io.minidote.runtime.LagTracker;
@@ -19,12 +20,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// The status of a node as a page for people.
 ///
 /// `minidote status` begins with `NAME serves;`, which probes look for.
 public final class StatusText {
+
+    private static final int NAME_WIDTH = 9;
+
+    /// With more edges, the lines on links and stability name few members.
+    private static final int FEW_EDGES = 3;
 
     private final StatusReport report;
     private final Status replica;
@@ -42,9 +49,10 @@ public final class StatusText {
             lines.add(ShardStatus.text(report.shards()));
             lines.add("");
         }
-        lines.add(members());
+        lines.add(table(this::isOnPage));
         lines.add("");
-        facts().forEach((name, fact) -> lines.add("%-9s %s".formatted(name, fact)));
+        facts().forEach((name, fact) ->
+                lines.add(("%-" + NAME_WIDTH + "s %s").formatted(name, fact)));
         return String.join("\n", lines);
     }
 
@@ -77,7 +85,19 @@ public final class StatusText {
                 .formatted(replica.self(), serves, writes, cluster, time(report.up()));
     }
 
+    /// The table of all replicas.
     public String members() {
+        return table(_ -> true);
+    }
+
+    /// The line `edges` has the edges, except for those of this node's own site.
+    private boolean isOnPage(ReplicaId id) {
+        var membership = replica.membership();
+        return !membership.isEdge(id) || membership.counts(replica.self(), id);
+    }
+
+    private String table(Predicate<ReplicaId> isShown) {
+        var cluster = report.cluster();
         var table =
                 new TextTable(
                         "replica",
@@ -91,19 +111,26 @@ public final class StatusText {
                         "ahead",
                         "on the way",
                         "queued");
-        for (var other : report.cluster().others()) {
+        for (var other : cluster.others()) {
             if (other.member().filter(StatusText::isRetired).isPresent()) {
                 continue; // all there is to say of those is how many they are
             }
             var id = other.replica();
+            if (id.filter(isShown.negate()).isPresent()) {
+                continue;
+            }
+            var contact = id.flatMap(cluster::contact);
             var known = other.known();
             var here = replica.persisted();
             var heard = other.member().filter(_ -> !isSelf(other)).flatMap(Member::heardAgo);
             table.row(
                     id.map(ReplicaId::toString).orElse(other.name()),
                     other.state(),
-                    linkWord(other),
-                    heard.map(StatusText::ago).orElse(""),
+                    contact.map(EdgesReport::way).orElseGet(() -> linkWord(other)),
+                    contact.flatMap(Visit::contactAgo)
+                            .or(() -> heard)
+                            .map(StatusText::ago)
+                            .orElse(""),
                     id.map(each -> count(here.get(each))).orElse(""),
                     id.map(each -> count(replica.stable().get(each))).orElse(""),
                     known.map(peer -> lacking(peer.clock(), here)).orElse(""),
@@ -130,7 +157,13 @@ public final class StatusText {
         if (report.cuts().contains(other.name()) && other.link().isPresent()) {
             return "cut";
         }
-        return other.link().map(counts -> counts.connected() ? "up" : "down").orElse("");
+        // An edge needs only one hub, and the line `uplink` tells whether it has one.
+        var isNeeded =
+                report.uplink().isEmpty()
+                        || other.replica().filter(replica.membership()::isEdge).isPresent();
+        return other.link()
+                .map(counts -> counts.connected() ? "up" : isNeeded ? "down" : "")
+                .orElse("");
     }
 
     private static boolean isRetired(Member member) {
@@ -162,16 +195,23 @@ public final class StatusText {
         if (!report.unprotected().isEmpty()) {
             facts.put("ports", "UNPROTECTED: " + String.join("; ", report.unprotected()));
         }
-        facts.putAll(report.sites().facts());
+        report.uplink()
+                .ifPresentOrElse(
+                        uplink -> facts.put("uplink", uplink.line()),
+                        () -> facts.putAll(report.sites().facts()));
+        var edges = report.cluster().edges().lines();
+        if (!edges.isEmpty()) {
+            facts.put("edges", String.join("\n" + " ".repeat(NAME_WIDTH + 1), edges));
+        }
         new CopiesReport(replica.copies()).line().ifPresent(line -> facts.put("copies", line));
         if (!report.strong().isEmpty()) {
             facts.put("strong", report.strong().line());
         }
         facts.put("stability", stabilityText());
         report.link()
-                .flatMap(link -> LineReport.text(replica, link, report.sites().isLarge()))
+                .flatMap(link -> LineReport.text(replica, link, isLarge()))
                 .ifPresent(lines -> facts.put("links", lines));
-        if (replica.membership().remaining().size() > 1) {
+        if (report.comparison().isExpected()) {
             facts.put("compared", report.comparison().line());
         }
         var leaving = replica.members().stream().filter(StatusText::isLeaving).toList();
@@ -190,7 +230,7 @@ public final class StatusText {
         }
         facts.put("version", Build.current().toString());
         if (!replica.upgrade().members().isEmpty()) {
-            facts.put("upgrade", new UpgradeReport(replica.upgrade()).text());
+            facts.put("upgrade", new UpgradeReport(replica).text());
         }
         var memory = replica.memory();
         facts.put(
@@ -356,7 +396,7 @@ public final class StatusText {
             return "everything is stable";
         }
         var waitedFor = report.waitedFor();
-        var named = report.sites().isLarge() ? 1 : waitedFor.size();
+        var named = isLarge() ? 1 : waitedFor.size();
         var blocking =
                 waitedFor.stream()
                         .limit(named)
@@ -369,6 +409,10 @@ public final class StatusText {
         }
         return "%s updates are not stable yet%s"
                 .formatted(count(unstable), blocking.isEmpty() ? "" : ": waiting for " + blocking);
+    }
+
+    private boolean isLarge() {
+        return report.sites().isLarge() || replica.membership().edges().size() > FEW_EDGES;
     }
 
     private static boolean isLeaving(Member member) {

@@ -2,12 +2,20 @@ package io.minidote.node.report;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.membership.LevelHold;
+import io.minidote.membership.Membership;
 import io.minidote.membership.Upgrade;
+import io.minidote.replica.Status;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;
 
 /// The part `upgrade` of the status.
-public record UpgradeReport(Upgrade upgrade) {
+public record UpgradeReport(Upgrade upgrade, Membership membership) {
+
+    public UpgradeReport(Status replica) {
+        this(replica.upgrade(), replica.membership());
+    }
 
     SequencedMap<String, Object> values() {
         var values = new LinkedHashMap<String, Object>();
@@ -34,7 +42,22 @@ public record UpgradeReport(Upgrade upgrade) {
                         release,
                         upgrade.earlier().isEmpty()
                                 ? ""
-                                : "; not upgraded yet: " + StatusReport.names(upgrade.earlier()));
+                                : "; not upgraded yet: " + names(upgrade.earlier()));
+    }
+
+    /// The hubs, and then the edges with the remedy for their absence.
+    private String names(Collection<ReplicaId> late) {
+        var names = new ArrayList<String>();
+        late.stream().filter(it -> !membership.isEdge(it)).forEach(it -> names.add(it.toString()));
+        var edges = late.stream().filter(membership::isEdge).map(ReplicaId::name).toList();
+        if (!edges.isEmpty()) {
+            names.add(
+                    "the %s %s (minidote forget ends the wait for an edge)"
+                            .formatted(
+                                    edges.size() == 1 ? "edge" : "edges",
+                                    String.join(", ", edges)));
+        }
+        return String.join(", ", names);
     }
 
     private String progress() {
@@ -42,9 +65,8 @@ public record UpgradeReport(Upgrade upgrade) {
             return "complete: every member accepts what this release added";
         }
         return upgrade.earlier().isEmpty()
-                ? "nearly complete, no way back: waiting to hear from "
-                        + StatusReport.names(upgrade.awaited())
+                ? "nearly complete, no way back: waiting to hear from " + names(upgrade.awaited())
                 : "not complete, each node can go back: waiting for the upgrade of "
-                        + StatusReport.names(upgrade.earlier());
+                        + names(upgrade.earlier());
     }
 }

@@ -44,6 +44,7 @@ import picocli.CommandLine.Spec;
             "  minidote torture --time 10min --seed 42",
             "  minidote torture --time 30min --full",
             "  minidote torture --nodes 5 --sites 3          two nodes at each site",
+            "  minidote torture --edges 2                    two further nodes are edges",
             "  minidote torture --nodes 5 --clients 20 --faults kill,partition,wipe",
             "  minidote torture --keep --folder ./run"
         })
@@ -88,6 +89,14 @@ public final class TortureCommand implements PluginCommand {
                     "Number of nodes with a process of their own. One more runs inside this process, and one"
                             + " joins and leaves (default: ${DEFAULT-VALUE}).")
     private int nodes;
+
+    @Option(
+            names = "--edges",
+            paramLabel = "N",
+            description =
+                    "Number of further processes that are edges. They have clients and faults like the"
+                            + " others (default: 0).")
+    private int edges;
 
     @Option(
             names = "--sites",
@@ -149,6 +158,7 @@ public final class TortureCommand implements PluginCommand {
     @Override
     public Integer call() throws IOException {
         demand("--nodes", nodes, TortureOptions.LEAST_NODES, TortureOptions.MOST_NODES);
+        demand("--edges", edges, 0, TortureOptions.MOST_EDGES);
         demand("--sites", sites, 0, nodes + 1);
         demand("--clients", clients, 1, MOST_CLIENTS);
         var options =
@@ -156,6 +166,7 @@ public final class TortureCommand implements PluginCommand {
                         seed == null ? new SecureRandom().nextInt(1_000_000) : seed,
                         time,
                         nodes,
+                        edges,
                         sites,
                         clients,
                         kinds(),

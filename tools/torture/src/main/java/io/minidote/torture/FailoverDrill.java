@@ -32,7 +32,7 @@ final class FailoverDrill {
     FailoverDrill(FaultTarget target) {
         this.target = target;
         home = target.cast().processes().getFirst();
-        other = target.cast().processes().getLast();
+        other = target.cast().hubProcesses().getLast();
     }
 
     /// Leaves the first node killed.

@@ -59,7 +59,7 @@ final class FillLoad implements Runnable {
     ///
     /// @return the bytes of data
     long fill() throws IOException, InterruptedException {
-        var peers = Integer.toString(target.cast().steady().size() - 1);
+        var peers = Integer.toString(target.cast().hubs().size() - 1);
         try (var connection = target.nodes().running().getFirst().connect(FILLING)) {
             do {
                 if (Thread.interrupted()) {

@@ -38,8 +38,8 @@ final class StrongLoad {
         this.clock = clock;
     }
 
-    static void makeKeysStrong(Nodes nodes, Duration patience) throws IOException {
-        try (var connection = nodes.running().getFirst().connect(patience)) {
+    static void makeKeysStrong(Nodes nodes, String hub, Duration patience) throws IOException {
+        try (var connection = nodes.running(hub).orElseThrow().connect(patience)) {
             if (connection.call("MINIDOTE.ADMIN", "strong", "add", PREFIX + "*")
                     instanceof Reply.Failure(var why)) {
                 throw new IOException(why);

@@ -112,13 +112,13 @@ final class TestEnvironment implements AutoCloseable {
     void start(Duration patience) throws IOException, InterruptedException {
         var cast = arena.cast();
         var nodes = arena.nodes();
-        var all = String.join(",", cast.steady().stream().map(nodes::peer).toList());
+        var all = String.join(",", cast.hubs().stream().map(nodes::peer).toList());
         for (var name : cast.processes()) {
             add(name, "--nodes", all);
             nodes.start(name);
         }
         var there =
-                cast.steady().stream()
+                cast.hubs().stream()
                         .map(nodes::peer)
                         .map(peer -> peer.substring(peer.indexOf('@') + 1))
                         .toList();
@@ -138,6 +138,9 @@ final class TestEnvironment implements AutoCloseable {
     private void add(String name, String... arguments) throws IOException, InterruptedException {
         var all = new ArrayList<>(List.of(arguments));
         arena.cast().site(name).ifPresent(site -> all.add("--node-site=" + site));
+        if (arena.cast().edges().contains(name)) {
+            all.add("--node-role=edge");
+        }
         arena.nodes().add(name, all);
     }
 

@@ -67,7 +67,7 @@ public final class Torture {
         this.options = options;
         this.judge = judge;
         this.out = out;
-        cast = NodeNames.of(options.nodes()).atSites(options.sites());
+        cast = NodeNames.of(options.nodes()).withEdges(options.edges()).atSites(options.sites());
     }
 
     /// Runs everything. Removes all resources of the run from this machine, also when it is
@@ -141,12 +141,13 @@ public final class Torture {
                 say(
                         "sites: %s",
                         cast.everybody().stream()
-                                .map(node -> node + " at " + cast.site(node).orElseThrow())
+                                .map(node -> node + " at " + cast.site(node).orElse("none"))
                                 .collect(Collectors.joining(", ")));
             }
             site.start(STARTING);
             if (options.strong()) {
-                StrongLoad.makeKeysStrong(site.arena().nodes(), STARTING);
+                StrongLoad.makeKeysStrong(
+                        site.arena().nodes(), cast.processes().getFirst(), STARTING);
             }
             say(
                     "%d nodes serve after %.1f s, one of them inside this process%s; seed %d; everything is in %s",

@@ -12,6 +12,7 @@ import java.util.Set;
 /// @param time the duration of the faults; then all are repaired, and the run is judged
 /// @param nodes the number of node processes. One more node runs inside this process, and one joins
 ///   and leaves
+/// @param edges the number of further processes that are edges
 /// @param sites the number of sites among which all nodes are divided; 0 for none
 /// @param kinds the faults that may happen, if the machine can produce them
 /// @param strong whether as many further clients write strong keys
@@ -24,6 +25,7 @@ public record TortureOptions(
         long seed,
         Duration time,
         int nodes,
+        int edges,
         int sites,
         int clients,
         Set<FaultKind> kinds,
@@ -37,6 +39,8 @@ public record TortureOptions(
     public static final int LEAST_NODES = 2;
 
     public static final int MOST_NODES = 16;
+
+    public static final int MOST_EDGES = 8;
 
     public TortureOptions {
         kinds = Set.copyOf(kinds);

@@ -8,13 +8,16 @@ import java.util.stream.IntStream;
 /// The nodes of a run.
 ///
 /// @param processes nodes that run as processes for the whole run
+/// @param edges those of the processes that are edges; they are the last ones
 /// @param embedded the node inside this process
 /// @param spare a node that joins and leaves
 /// @param sites the number of sites; 0 for nodes without `node.site`
-public record NodeNames(List<String> processes, String embedded, String spare, int sites) {
+public record NodeNames(
+        List<String> processes, List<String> edges, String embedded, String spare, int sites) {
 
     public NodeNames {
         processes = List.copyOf(processes);
+        edges = List.copyOf(edges);
     }
 
     /// Processes `n1`, `n2`, …; the number after the last one for the spare node; `java` for the
@@ -22,24 +25,45 @@ public record NodeNames(List<String> processes, String embedded, String spare, i
     public static NodeNames of(int processes) {
         return new NodeNames(
                 IntStream.rangeClosed(1, processes).mapToObj(i -> "n" + i).toList(),
+                List.of(),
                 "java",
                 "n" + (processes + 1),
                 0);
     }
 
     public NodeNames atSites(int count) {
-        return new NodeNames(processes, embedded, spare, count);
+        return new NodeNames(processes, edges, embedded, spare, count);
     }
 
-    /// Consecutive permanent nodes share a site: `a`, `b`, …. The spare node joins the first.
+    /// The same with the further processes `e1`, `e2`, ….
+    public NodeNames withEdges(int count) {
+        var names = IntStream.rangeClosed(1, count).mapToObj(i -> "e" + i).toList();
+        var all = new ArrayList<>(hubProcesses());
+        all.addAll(names);
+        return new NodeNames(all, names, embedded, spare, sites);
+    }
+
+    public List<String> hubProcesses() {
+        return processes.subList(0, processes.size() - edges.size());
+    }
+
+    /// The permanent hubs, which found the cluster.
+    public List<String> hubs() {
+        var all = new ArrayList<>(hubProcesses());
+        all.add(embedded);
+        return all;
+    }
+
+    /// Consecutive permanent hubs share a site: `a`, `b`, …. The spare node joins the first. An
+    /// edge has none.
     public Optional<String> site(String node) {
-        var index = node.equals(spare) ? 0 : steady().indexOf(node);
-        return sites == 0
+        var index = node.equals(spare) ? 0 : hubs().indexOf(node);
+        return sites == 0 || edges.contains(node)
                 ? Optional.empty()
-                : Optional.of(Character.toString('a' + index * sites / steady().size()));
+                : Optional.of(Character.toString('a' + index * sites / hubs().size()));
     }
 
-    /// The permanent nodes, which found the cluster.
+    /// The permanent nodes.
     public List<String> steady() {
         var all = new ArrayList<>(processes);
         all.add(embedded);

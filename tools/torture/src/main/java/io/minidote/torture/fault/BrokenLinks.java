@@ -128,7 +128,8 @@ public record BrokenLinks(
                                     .toList());
             var one =
                     all.stream()
-                            .filter(node -> sites.one().contains(cast.site(node).orElseThrow()))
+                            .filter(node ->
+                                    cast.site(node).filter(sites.one()::contains).isPresent())
                             .toList();
             return new Sides(one, without(all, one));
         }
