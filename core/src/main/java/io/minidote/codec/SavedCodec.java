@@ -8,6 +8,7 @@ import io.minidote.base.Invariant;
 import io.minidote.base.SharedBytes;
 import io.minidote.broadcast.Chain;
 import io.minidote.broadcast.Head;
+import io.minidote.broadcast.Role;
 import io.minidote.budget.HeapFull;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
@@ -128,7 +129,7 @@ public final class SavedCodec {
                     out.writeTime(head.time());
                 });
         out.writeVarint(saved.view().answers().size());
-        var edges = saved.view().membership().edges();
+        var edges = edgesOf(saved.view().membership());
         if (!saved.chains().isEmpty() || !edges.isEmpty()) {
             ChainCodec.write(saved.chains(), out);
         }
@@ -140,6 +141,15 @@ public final class SavedCodec {
             });
         }
         return out.toBytes();
+    }
+
+    /// The roles of the edges, with those of retired ones.
+    private static NavigableMap<ReplicaId, Role> edgesOf(Membership membership) {
+        var edges = new TreeMap<>(membership.edges());
+        membership.retired().keySet().stream()
+                .filter(membership::isOrWasEdge)
+                .forEach(edge -> edges.put(edge, Role.edge("")));
+        return edges;
     }
 
     private static void writeMembership(Membership membership, CausalWriter out) {

@@ -104,7 +104,7 @@ public final class Comparison {
         this.retryAfter = retryAfter;
         rechecked = new TreeSet<>(known);
         participants = new TreeSet<>(host.reachable());
-        differences = new Differences(host.published().membership().remaining().size());
+        differences = new Differences(host.published().membership().hubs());
         var weight = host.published().objects().weight();
         sliceBits =
                 Math.min(
@@ -255,8 +255,7 @@ public final class Comparison {
             var wasJudged =
                     rechecked.contains(name)
                             && participants.containsAll(before.members())
-                            && (!before.hasMajority()
-                                    || differences.isMajority(participants.size()));
+                            && (!before.hasMajority() || differences.isMajority(participants));
             if (now == null ? !wasJudged : before.hasMajority() && !now.hasMajority()) {
                 differences.add(name, before);
             }

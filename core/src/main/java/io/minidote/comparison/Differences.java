@@ -4,6 +4,7 @@ import io.minidote.broadcast.Findings.Difference;
 import io.minidote.broadcast.KeyName;
 import io.minidote.clock.ReplicaId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -20,16 +21,16 @@ final class Differences {
     final SortedMap<KeyName, Difference> named = new TreeMap<>();
     boolean hasMore;
 
-    private final int members;
+    private final Set<ReplicaId> hubs;
     private final Set<ReplicaId> contradicted = new TreeSet<>();
 
-    /// @param members the number of all members, including absent ones
-    Differences(int members) {
-        this.members = members;
+    /// @param hubs the members that count for a majority, including absent ones
+    Differences(Set<ReplicaId> hubs) {
+        this.hubs = hubs;
     }
 
-    boolean isMajority(int count) {
-        return 2 * count > members;
+    boolean isMajority(Collection<ReplicaId> group) {
+        return 2 * group.stream().filter(hubs::contains).count() > hubs.size();
     }
 
     /// Empty if all answers have the same checksum.
@@ -42,7 +43,7 @@ final class Differences {
             return Optional.empty();
         }
         var others = new TreeSet<>(answers.keySet());
-        var majority = groups.values().stream().filter(group -> isMajority(group.size())).findAny();
+        var majority = groups.values().stream().filter(this::isMajority).findAny();
         majority.ifPresent(others::removeAll);
         return Optional.of(new Difference(majority.isPresent(), others));
     }

@@ -17,10 +17,10 @@ import java.util.function.Predicate;
 
 /// The claims of peers that this replica has to drop its data and start over.
 ///
-/// The other members are _witnesses_. A claim is obeyed at once if all of them make it, too.
-/// Otherwise it must be repeated after they had the time to speak, and no reachable witness may
-/// contradict it. A member that has forgotten this replica answers each greeting by saying so. A
-/// complete member that greets without that claim therefore contradicts it.
+/// The other hubs are _witnesses_. A claim is obeyed at once if all of them make it, too. Otherwise
+/// it must be repeated after they had the time to speak, and no reachable witness may contradict
+/// it. A member that has forgotten this replica answers each greeting by saying so. A complete
+/// member that greets without that claim therefore contradicts it.
 ///
 /// Example: a has forgotten b and c by force, and tells both. They would vouch for each other for
 /// ever. So a replica that keeps being accused tells its members, and is no witness for them.
@@ -74,7 +74,7 @@ final class Accusations {
         if (!isOver(first, HEARING)) {
             return witnesses.isEmpty();
         }
-        for (var member : context.membership().remaining()) {
+        for (var member : context.membership().hubs()) {
             if (context.knowsFaults(member)) {
                 context.send(member.name(), new PeerMessage.Accused());
             }
@@ -153,7 +153,7 @@ final class Accusations {
         if (!Capability.FAULT_REPORTS.isIn(context.settings.release().level())) {
             return List.of(); // the earlier releases obey at once
         }
-        var witnesses = new ArrayList<>(context.membership().remaining());
+        var witnesses = new ArrayList<>(context.membership().hubs());
         witnesses.removeIf(member ->
                 member.name().equals(context.self.name())
                         || claims.containsKey(member)

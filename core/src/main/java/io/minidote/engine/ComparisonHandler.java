@@ -45,6 +45,8 @@ import org.jspecify.annotations.Nullable;
 /// The first reachable member coordinates in the background. The others wait longer, and begin only
 /// if they get no request. A member that is told that it is contradicted compares again itself, so
 /// false findings don't last.
+///
+/// Only hubs count for a majority, and an edge keeps its own findings to itself.
 final class ComparisonHandler implements Comparison.Host, Respondent.Host {
 
     /// In intervals between retries: the time for which a view is held without a request, and after
@@ -127,7 +129,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
         }
         switch (message.withClocks(context.membership()::completed)) {
             case ComparisonMessage.Hold hold -> {
-                active = now;
+                active = context.counts(from) ? now : active;
                 participant.hold(from, hold, now);
             }
             case ComparisonMessage.Ask ask -> participant.ask(from, ask, now);
@@ -138,7 +140,8 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
                 }
             }
             case ComparisonMessage.Found(var findings) -> {
-                if (findings.time().compareTo(latestTime()) > 0) {
+                if (findings.time().compareTo(latestTime()) > 0
+                        && !context.membership().isEdge(from)) {
                     var wasContradicted = contradicted().contains(context.self);
                     latest = Optional.of(findings);
                     mustConfirm |= !wasContradicted && contradicted().contains(context.self);
@@ -190,7 +193,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
         if (!now.isBefore(nextReport)) {
             nextReport = now.plus(patience);
             if (!differences().isEmpty()) {
-                report(name -> !context.settings.isEdge() && !isEdge(name));
+                report(name -> !isEdge(name));
             }
         }
     }
@@ -214,7 +217,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
         if (running != null) {
             running.endRound();
         }
-        includesEdges = isUrgent;
+        includesEdges = !served.isEmpty();
         mustConfirm = false;
         running =
                 new Comparison(
@@ -266,6 +269,7 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
 
     private SortedSet<ReplicaId> contradicted() {
         return latest.map(findings -> findings.contradicted(context.membership().remaining()))
+                .filter(members -> !members.containsAll(context.membership().hubs()))
                 .orElse(Collections.emptySortedSet());
     }
 
@@ -275,15 +279,18 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
     }
 
     private void report(Predicate<String> names) {
+        if (context.settings.isEdge()) {
+            return;
+        }
         latest.ifPresent(findings ->
                 context.membership().remaining().stream()
                         .filter(member -> !member.equals(context.self) && names.test(member.name()))
                         .forEach(member -> send(member, new ComparisonMessage.Found(findings))));
     }
 
-    /// The other reachable members that give their state.
+    /// The other reachable hubs that give their state.
     SortedSet<ReplicaId> donors() {
-        var donors = new TreeSet<>(reachable());
+        var donors = new TreeSet<>(context.heardHubs());
         donors.remove(context.self);
         donors.removeAll(contradicted());
         return donors;
@@ -318,13 +325,9 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
 
     @Override
     public SortedSet<ReplicaId> reachable() {
-        var heard = context.heardMembers();
-        if (includesEdges || context.settings.isEdge() || !context.membership().hasEdges()) {
-            return heard;
-        }
-        var hubs = new TreeSet<>(heard);
-        hubs.removeIf(context.membership()::isEdge);
-        return hubs;
+        return includesEdges || context.settings.isEdge()
+                ? context.heardMembers()
+                : context.heardHubs();
     }
 
     @Override

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Expels members, and knows the names whose messages this replica ignores.
 ///
 /// An expulsion is a ban, followed by an ordinary forgetting. A member that lacks the ban may still
-/// admit a new replica of that name. So each member forgets all replicas with expelled names.
+/// admit a new replica of that name. So each hub forgets all replicas with expelled names.
 final class Expulsions {
 
     private final ReplicaContext context;
@@ -80,10 +80,13 @@ final class Expulsions {
         if (name.equals(context.self.name())) {
             return Optional.of(name + " is this node: ask another member to expel it");
         }
+        if (context.settings.isEdge()) {
+            return Optional.of("this node is an edge: ask a hub to expel " + name);
+        }
         if (bans.admitted().contains(name)) {
             return Optional.of(name + " is listed in peer.admitted: remove it there first");
         }
-        var all = context.membership().remaining();
+        var all = context.membership().hubs();
         var earlier =
                 all.stream()
                         .filter(each -> !each.name().equals(name) && !each.equals(context.self))
@@ -94,18 +97,21 @@ final class Expulsions {
                     "members of an earlier release would admit %s again: upgrade %s first"
                             .formatted(name, earlier));
         }
-        var heard = context.heardMembers();
+        var heard = context.heardHubs();
         return force || 2 * heard.size() > all.size()
                 ? Optional.empty()
                 : Optional.of(
-                        "more than half of the %d members must be heard, but only %s are; --force expels it anyway"
-                                .formatted(all.size(), heard));
+                        "more than half of the %d %s must be heard, but only %s are; --force expels it anyway"
+                                .formatted(
+                                        all.size(),
+                                        context.membership().hasEdges() ? "hubs" : "members",
+                                        heard));
     }
 
     /// Begins to forget the members with expelled names.
     void step() {
         read();
-        if (expelled.isEmpty() || !context.lifecycle.isActive()) {
+        if (expelled.isEmpty() || context.settings.isEdge() || !context.lifecycle.isActive()) {
             return;
         }
         for (var member : context.membership().remaining()) {

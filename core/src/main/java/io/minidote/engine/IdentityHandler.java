@@ -43,8 +43,16 @@ final class IdentityHandler {
         if (context.lifecycle.isComplete()) {
             var others = new TreeSet<>(context.membership().remaining());
             others.remove(context.self);
+            if (context.settings.isEdge()) {
+                others.removeIf(
+                        member -> context.membership().isEdge(member) && !context.counts(member));
+            }
             context.identityCheck.stableAtStart(context.stability.stable().get(context.self));
-            context.identityCheck.begin(others, atMost, context.time.steady());
+            context.identityCheck.begin(
+                    others,
+                    member -> context.settings.isEdge() || context.counts(member),
+                    atMost,
+                    context.time.steady());
         }
     }
 
@@ -74,8 +82,16 @@ final class IdentityHandler {
         }
     }
 
-    /// Removes some records of runs that no member needs, if there are many.
     void tick() {
+        var copy = context.identityCheck.copy().orElse(null);
+        if (copy != null && context.uplink().isPresent()) {
+            context.lifecycle.startOver(copy.why(), OptionalLong.of(copy.common()));
+        }
+        removeRecords();
+    }
+
+    /// Removes some records of runs that no member needs, if there are many.
+    private void removeRecords() {
         if (context.time.steady().isBefore(nextLook)) {
             return;
         }
@@ -129,16 +145,18 @@ final class IdentityHandler {
                     "%s has written without updates that it had reported to %s: this data is an earlier copy"
                             .formatted(context.self, member));
         } else {
-            context.identityCheck.passed(member, context.time.steady());
+            context.identityCheck.passed(
+                    member, context.membership().isEdge(member), context.time.steady());
             context.meet(member, VectorClock.EMPTY.with(context.self, theirs.count()));
             if (context.lifecycle.isComplete() && context.delivered().total() < theirs.reported()) {
-                context.lifecycle.renew(
+                context.endCopy(
                         "%s has reported %d updates to %s, but here only %d are known"
                                 .formatted(
                                         context.self,
                                         theirs.reported(),
                                         member,
-                                        context.delivered().total()));
+                                        context.delivered().total()),
+                        OptionalLong.empty());
             }
         }
     }
@@ -148,8 +166,27 @@ final class IdentityHandler {
     /// @param common the number of own events that the member has, too
     private void fork(ReplicaId member, long common, String claim, String why) {
         context.identityCheck.unreachable(member);
-        if (accusations.isUpheld(member, claim, witness -> follows(witness, common))) {
-            context.lifecycle.startOver(why, OptionalLong.of(common));
+        if (context.membership().isEdge(member) && !context.settings.isEdge()) {
+            overrule(member);
+        } else if (accusations.isUpheld(member, claim, witness -> follows(witness, common))) {
+            context.endCopy(why, OptionalLong.of(common));
+        }
+    }
+
+    /// A hub never starts over for an edge: no edge could admit it again. If a majority of the hubs
+    /// has compared without finding the fork, the edge is forgotten, and repeats its own updates.
+    private void overrule(ReplicaId edge) {
+        var membership = context.membership();
+        if (context.lifecycle.isActive()
+                && membership.remains(edge)
+                && accusations.isEmpty()
+                && context.removalDecision.hasListened()
+                && context.removalDecision.hearsMajority(membership)
+                && context.heardHubs().stream().noneMatch(context.identityCheck::isUncompared)
+                && writer.issue(new Transaction.Forgotten(edge)).isEmpty()) {
+            context.note(
+                    "forgetting %s: it has updates that this hub has lost with an earlier disk"
+                            .formatted(edge));
         }
     }
 

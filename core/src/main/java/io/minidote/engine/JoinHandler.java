@@ -46,6 +46,10 @@ final class JoinHandler {
     void afterPublish() {
         if (context.lifecycle.published()) {
             peerReports.greetAll();
+            var admitted = context.published().membership().role(context.self);
+            if (context.lifecycle.isComplete() && !admitted.equals(context.settings.role())) {
+                context.lifecycle.renew("%s was admitted as %s".formatted(context.self, admitted));
+            }
         }
     }
 
@@ -115,7 +119,7 @@ final class JoinHandler {
                     from, hello.clock().get(context.self), context.time.steady());
             context.meet(from, context.membership().completed(hello.clock()));
             if (!context.compares(from)) {
-                context.identityCheck.passed(from, context.time.steady());
+                context.identityCheck.passed(from, hello.role().isEdge(), context.time.steady());
             }
         }
         if (news) {
@@ -152,7 +156,7 @@ final class JoinHandler {
             context.removalDecision
                     .replaced(replica, context.membership())
                     .ifPresent(earlier -> writer.issue(new Transaction.Forgotten(earlier)));
-        } else if (upgradeHandler.admits(replica)
+        } else if (upgradeHandler.admits(replica, role)
                 && writer.issue(new Transaction.Joined(replica, brings, role)).isEmpty()) {
             upgradeHandler.joined(replica);
         }

@@ -74,12 +74,14 @@ final class LeaveHandler {
     }
 
     private boolean isLast() {
-        var remaining = context.membership().remaining();
+        var remaining = context.membership().hubs();
         return remaining.size() == 1 && remaining.contains(context.self);
     }
 
     private String lastMember() {
-        return "%s is the last member: its data would be lost".formatted(context.self);
+        return context.membership().hasEdges()
+                ? "%s is the last hub: its edges could not exchange updates".formatted(context.self)
+                : "%s is the last member: its data would be lost".formatted(context.self);
     }
 
     void step() {
@@ -149,6 +151,7 @@ final class LeaveHandler {
     private Optional<ReplicaId> earlierMember() {
         return ticket.flatMap(_ ->
                         context.heardMembers().stream()
+                                .filter(context::counts)
                                 .flatMap(member -> ticketOf(member).stream())
                                 .min(LeaveTicket.ORDER))
                 .map(LeaveTicket::member)
@@ -205,7 +208,7 @@ final class LeaveHandler {
                         .filter(at ->
                                 isLate(leave) || context.time.steady().isAfter(at.plus(patience)))
                         .isPresent()
-                && context.heardMembers().stream()
+                && context.heardHubs().stream()
                         .anyMatch(member ->
                                 context.antiEntropy().reported(member).covers(leave.needed));
     }

@@ -1,15 +1,18 @@
 package io.minidote.engine;
 
 import io.minidote.broadcast.Tagged;
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.limit.Demand;
+import io.minidote.membership.Membership;
 import io.minidote.membership.Shareholder;
 import io.minidote.transaction.Transaction;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /// Lends rights of [limits][io.minidote.limit.Limit] to the peers that run short of them.
@@ -24,19 +27,34 @@ final class Lender {
     /// A clock that covers the join of this replica; null before that.
     private @Nullable VectorClock joined;
 
+    private boolean isKnown;
+
+    /// The hubs among these members, including leaving ones.
+    private Membership divided = Membership.NONE;
+
+    private Set<ReplicaId> hubs = new TreeSet<>();
+
     Lender(ReplicaContext context) {
         this.context = context;
     }
 
     /// The events of a replica follow its join.
     Shareholder shareholder() {
-        var stable = context.stability.stable();
+        var membership = context.membership();
+        if (!isKnown) {
+            var stable = context.stableAmongHubs();
+            isKnown = stable.get(context.self) > 0 || joined != null && stable.covers(joined);
+        }
+        if (membership != divided) {
+            divided = membership;
+            hubs = new TreeSet<>(membership.members());
+            hubs.removeIf(membership::isEdge);
+        }
         return new Shareholder(
                 context.self,
-                context.membership().members(),
-                context.state.isAlone()
-                        || stable.get(context.self) > 0
-                        || joined != null && stable.covers(joined));
+                hubs,
+                membership.edges().keySet(),
+                isKnown || context.state.isAlone());
     }
 
     /// Notes the demands in the transaction of a peer.

@@ -147,9 +147,12 @@ final class MergePause {
 
     /// The clients of a replica that is cut off have no other one.
     private boolean servesAlone() {
+        var hears = context.removalDecision.hears();
         return context.lifecycle.isReadable()
-                && context.membership().remaining().size() > 1
-                && context.removalDecision.hears().isEmpty();
+                && (context.settings.isEdge()
+                        ? hears.isEmpty()
+                        : context.membership().hubs().size() > 1
+                                && hears.stream().allMatch(context.membership()::isEdge));
     }
 
     private MergePlan plan(SavedState own, Map<ReplicaId, MergePlan.TooLarge> tooLarge) {

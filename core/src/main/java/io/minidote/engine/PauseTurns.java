@@ -53,7 +53,7 @@ final class PauseTurns {
     }
 
     private List<ReplicaId> missing() {
-        return context.membership().remaining().stream()
+        return context.countedMembers().stream()
                 .filter(member ->
                         context.connected.contains(member.name())
                                 && context.accepts(member, Capability.PAUSE_TURNS)

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Carries out what [RemovalDecision] decides: removes members, or starts over.
 ///
@@ -188,7 +189,15 @@ final class RemovalHandler {
                 .map(Map.Entry::getKey)
                 .filter(ready::containsKey)
                 .findFirst()
-                .map(leaver -> new Transaction.Retired(leaver, context.delivered().get(leaver)));
+                .map(this::retirement);
+    }
+
+    private Transaction retirement(ReplicaId leaver) {
+        var membership = context.membership();
+        return !membership.isEdge(leaver)
+                        && membership.hasUnreported(context.self, context.delivered())
+                ? RemovalDecision.report(membership, context.delivered())
+                : new Transaction.Retired(leaver, context.delivered().get(leaver));
     }
 
     private boolean isLongAgo(Instant then) {
@@ -208,14 +217,18 @@ final class RemovalHandler {
     }
 
     /// A peer reports that the cluster has forgotten this replica.
-    void forgottenBy(Envelope envelope, SortedSet<ReplicaId> remaining) {
+    ///
+    /// @param named the hubs of the peer's side, and this replica if it remains there
+    void forgottenBy(Envelope envelope, SortedSet<ReplicaId> named) {
         var membership = context.membership();
+        var remaining = new TreeSet<>(named);
+        remaining.removeIf(membership::isEdge);
         if (context.lifecycle.hasEnded()
                 || context.lifecycle.isLeaving()
                 || context.cluster() != envelope.cluster()) {
             return;
         }
-        var mine = membership.remaining();
+        var mine = membership.hubs();
         var bothSides =
                 !membership.remains(envelope.from())
                         && remaining.stream().anyMatch(membership::isForgotten);
@@ -231,7 +244,7 @@ final class RemovalHandler {
             if (accusations.isUpheld(envelope.from(), FORGOTTEN)) {
                 removalWait.startOverWhenDue(
                         envelope.from(),
-                        remaining,
+                        named,
                         "%s says that the cluster goes on without it".formatted(envelope.from()));
             }
         } else if (RemovalDecision.givesWay(remaining, mine)) {
@@ -239,12 +252,14 @@ final class RemovalHandler {
         }
     }
 
-    /// A forgotten replica sends a greeting. It is told that it is forgotten. If it has announced
-    /// its own leave, it is no member of another side.
+    /// A forgotten replica sends a greeting. It is told that it is forgotten. If it is an edge or
+    /// has announced its own leave, it does not count for another side.
     void hello(ReplicaId forgotten, Phase phase) {
         tellForgotten(forgotten);
         var isElsewhere =
-                phase == Phase.COMPLETE && !context.membership().ended().contains(forgotten);
+                phase == Phase.COMPLETE
+                        && !context.membership().ended().contains(forgotten)
+                        && !context.membership().isOrWasEdge(forgotten);
         context.joinDecision.helloOfForgotten(forgotten, isElsewhere, context.time.steady());
         if (isElsewhere
                 && !context.lifecycle.hasEnded()
@@ -264,19 +279,24 @@ final class RemovalHandler {
                 && left().stream().noneMatch(context.joinDecision::hears);
     }
 
-    /// The other members of this replica's side that have no successor, as far as it knows.
+    /// The other hubs of this replica's side that have no successor, as far as it knows.
     private List<ReplicaId> left() {
-        return context.published().membership().remaining().stream()
+        return context.published().membership().hubs().stream()
                 .filter(each ->
                         !each.name().equals(context.self.name())
                                 && !context.joinDecision.hasSuccessor(each))
                 .toList();
     }
 
+    /// Only a hub makes that claim. Sides are compared by their hubs, so it names no other edge.
     void tellForgotten(ReplicaId peer) {
-        var remaining = context.published().membership().remaining();
-        if (remaining.contains(context.self) && !context.lifecycle.hasEnded()) {
-            context.send(peer.name(), new PeerMessage.YouAreForgotten(peer, remaining));
+        var membership = context.published().membership();
+        var named = new TreeSet<>(membership.hubs());
+        if (named.contains(context.self) && !context.lifecycle.hasEnded()) {
+            if (membership.remains(peer)) {
+                named.add(peer);
+            }
+            context.send(peer.name(), new PeerMessage.YouAreForgotten(peer, named));
         }
     }
 }

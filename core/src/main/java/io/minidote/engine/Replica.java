@@ -17,6 +17,7 @@ import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.Parts;
 import io.minidote.membership.JoinDecision;
+import io.minidote.membership.Membership;
 import io.minidote.replica.Action;
 import io.minidote.replica.Batch;
 import io.minidote.replica.Input;
@@ -69,6 +70,7 @@ public final class Replica {
     private final LeaveHandler leaveHandler;
     private final RemovalHandler removalHandler;
     private final FoldHandler foldHandler;
+    private final AbsentEdges absentEdges;
     private final ReissueHandler reissueHandler;
     private final ReturnHandler returnHandler;
     private final FaultHandler faultHandler;
@@ -122,6 +124,7 @@ public final class Replica {
                         reissueFloor,
                         removalHandler,
                         faultHandler.accusations);
+        absentEdges = new AbsentEdges(context, writer);
         foldHandler = new FoldHandler(context, writer);
         promptReports = new PromptReports(context, peerReports);
         upgradeHandler = new UpgradeHandler(context, writer);
@@ -232,6 +235,11 @@ public final class Replica {
         return context.state.objects();
     }
 
+    /// The members after the last [#replay].
+    public Membership recoveredMembers() {
+        return context.membership();
+    }
+
     /// Whether a needed state waits for room on the disk.
     public boolean lacksDiskForState() {
         return context.stateFetcher.isRefused(Input.FetchFailed.Cause.DISK_FULL);
@@ -300,6 +308,7 @@ public final class Replica {
     ///    is on disk. Nothing is issued after the view.
     public List<Action> step(List<Input> inputs, StepLimit limit) {
         if (!context.hasBegun()) {
+            inputs.stream().filter(Input.TimeFloorFound.class::isInstance).forEach(this::handle);
             for (var input : inputs) {
                 if (input instanceof Input.Tick tick) {
                     context.pass(tick); // the first view has the right time
@@ -340,6 +349,7 @@ public final class Replica {
         rightsHandler.askForNews();
         faultHandler.expulsions.step();
         lender.step(writer);
+        absentEdges.step();
         removalHandler.step();
         foldHandler.step();
         joinHandler.stepIfDue();
@@ -466,6 +476,7 @@ public final class Replica {
             case Input.Drain drain -> {
                 peerReports.reportToAll();
                 peerReports.stored.store();
+                timeHandler.storeFloor(Duration.ZERO);
                 failover.stop(drain, accepted.beginDrain());
             }
             case Input.Settle(var id) -> accepted.settle(id);
@@ -487,6 +498,7 @@ public final class Replica {
             case Input.Leave(var id, var deadline) -> leaveHandler.leave(id, deadline, false);
             case Input.Rebuild request -> leaveHandler.rebuild(request, comparisonHandler.donors());
             case Input.ReportsFound(var reports) -> peerReports.stored.restore(reports);
+            case Input.TimeFloorFound(var floor) -> timeHandler.floorFound(floor);
             case Input.WantLevelHold() -> upgradeHandler.wantHold();
             case Input.ChangeLevelHold(var id, var holds) ->
                     context.reply(

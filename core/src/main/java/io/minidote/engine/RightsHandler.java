@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// gives to the first. That one can then spend two.
 ///
 /// A leaving replica hands over all its rights. The heir of an ended replica shares out the rights
-/// of that one: [io.minidote.membership.Membership#heir].
+/// of that one among the hubs: [io.minidote.membership.Membership#heir].
 final class RightsHandler {
 
     /// The time between two steps of an heir, in which the writer serves clients.
@@ -109,15 +109,15 @@ final class RightsHandler {
             return;
         }
         var holders = new ArrayList<>(others());
-        holders.removeIf(each -> state.spendable(each) == 0);
+        holders.removeIf(each -> available(state, each) == 0);
         holders.sort(
                 Comparator.<ReplicaId, Boolean>comparing(each -> !isAsked(counter, each))
                         .thenComparing(each -> context.rightsDemand.timesAsked(counter, each))
-                        .thenComparing(state::spendable, Comparator.reverseOrder()));
+                        .thenComparing(each -> available(state, each), Comparator.reverseOrder()));
         var questions = new ArrayList<Question>();
         for (var holder : holders) {
             if (lacking > 0) {
-                var n = Math.min(lacking, state.spendable(holder));
+                var n = Math.min(lacking, available(state, holder));
                 questions.add(new Question(holder, n));
                 lacking -= n;
             }
@@ -125,6 +125,18 @@ final class RightsHandler {
         if (lacking == 0) {
             questions.forEach(question -> ask(counter, question));
         }
+    }
+
+    /// The rights that a request to `holder` can bring. An uplink fetches those of the other hubs.
+    private long available(BoundedCounter state, ReplicaId holder) {
+        if (!context.settings.isEdge() || context.membership().isEdge(holder)) {
+            return state.spendable(holder);
+        }
+        var sum = 0L;
+        for (var hub : context.membership().hubs()) {
+            sum += Math.min(state.spendable(hub), Long.MAX_VALUE - sum);
+        }
+        return sum;
     }
 
     private record Question(ReplicaId to, long n) {}
@@ -162,13 +174,24 @@ final class RightsHandler {
                 || state.lastGiven(from, context.self) > question.known()) {
             return;
         }
+        if (context.membership().isEdge(from)
+                && !context.settings.isEdge()
+                && state.spendable(context.self) < question.n()) {
+            context.rightsDemand.addForEdge(counter, question.n(), context.time.steady());
+            return; // the edge asks again
+        }
         var n =
                 share(
                         state.spendable(context.self),
-                        context.rightsDemand.at(counter),
+                        context.membership().isEdge(from)
+                                ? context.rightsDemand.ofClients(counter)
+                                : context.rightsDemand.at(counter),
                         question.n(),
                         from.compareTo(context.self) < 0);
         if (n > 0) {
+            if (context.membership().isEdge(from) && context.rightsDemand.ofClients(counter) == 0) {
+                context.rightsDemand.remove(counter);
+            }
             writer.handOver(
                     List.of(
                             new Change<>(
@@ -204,7 +227,9 @@ final class RightsHandler {
         }
         var result = RightsSweep.Result.MORE;
         for (var i = 0; i < LEAVING_STEPS && result == RightsSweep.Result.MORE; i++) {
-            result = departure.step(List.copyOf(others()));
+            var hubs = new TreeSet<>(context.heardHubs());
+            hubs.remove(context.self);
+            result = departure.step(List.copyOf(hubs));
         }
         return result;
     }
@@ -226,7 +251,7 @@ final class RightsHandler {
         if (inheritance == null || !inheritance.holders.equals(ended)) {
             inheritance = new RightsSweep(ended, context, writer);
         }
-        var result = inheritance.step(List.copyOf(context.heardMembers()));
+        var result = inheritance.step(List.copyOf(context.heardHubs()));
         nextLook =
                 context.time
                         .steady()
@@ -247,7 +272,7 @@ final class RightsHandler {
 
     private boolean isHeirOf(ReplicaId ended) {
         return context.membership()
-                .heir(ended, context.stability.stable())
+                .heir(ended, context.stableAmongHubs())
                 .filter(context.self::equals)
                 .isPresent();
     }

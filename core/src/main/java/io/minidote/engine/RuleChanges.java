@@ -88,7 +88,7 @@ final class RuleChanges {
                         .filter(_ -> !Capability.STRONG_KEYS.isIn(context.state.level()))
                         .filter(member -> !Capability.STRONG_KEYS.isIn(upgrade.requiredBy(member)))
                         .toList();
-        var obstacle = "this node to serve writes";
+        var obstacle = context.settings.isEdge() ? "a hub to add it" : "this node to serve writes";
         if (!earlier.isEmpty()) {
             obstacle =
                     upgrade.hold().prevents(Capability.STRONG_KEYS.level())
@@ -126,6 +126,10 @@ final class RuleChanges {
     Response issue(StrongFact.Kind kind, StrongRule rule) {
         if (!context.lifecycle.serves() || context.lifecycle.isLeaving()) {
             return new Response.Loading(context.lifecycle.progress());
+        }
+        if (context.settings.isEdge()) { // the issuer may become the first voter
+            return new Response.Refused(
+                    "this node is an edge: add patterns of strong keys, and restart their group, at a hub");
         }
         if (!Capability.STRONG_KEYS.isIn(context.state.level())) {
             return new Response.Refused(writer.notYet());

@@ -411,6 +411,7 @@ final class StrongHandler implements Writer.StrongPath {
             it.step();
         }
         if (context.lifecycle.serves()
+                && !context.settings.isEdge()
                 && !context.time.steady().isBefore(nextPlan)
                 && context.published().strong().epoch().equals(context.state.strong().epoch())) {
             nextPlan = context.time.steady().plus(context.settings.limits().reportEvery());
@@ -472,6 +473,7 @@ final class StrongHandler implements Writer.StrongPath {
     /// Whether the group may need this replica for a majority.
     boolean mayVote() {
         return participant != null
+                && !context.settings.isEdge()
                 && (participant.status().voters().isEmpty()
                         || participant.status().isLearner()
                         || participant.status().votes(context.self));

@@ -7,22 +7,28 @@ import io.minidote.engine.context.MachineClocks;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.context.StoredCorrection;
 import io.minidote.engine.write.Writer;
+import io.minidote.replica.Action;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Passes the clocks of members to the [MachineClocks], and updates the [StoredCorrection].
+/// Passes the clocks of hubs to the [MachineClocks], and updates the [StoredCorrection]. At an edge
+/// it also lets the node store the [floor][MachineClocks#floor] of the time.
 final class TimeHandler {
 
     /// A correction is stored when this number of looks in a row has found it. If all clocks are
     /// set together, each is outvoted until the next reports.
     private static final int LOOKS = 3;
 
+    /// The floor is stored when it has moved by the time of this number of greetings.
+    private static final int STORE_AFTER = 30;
+
     private final ReplicaContext context;
     private final Writer writer;
 
     private Instant nextLook = Instant.EPOCH;
     private int differingLooks;
+    private Instant storedFloor = Instant.EPOCH;
 
     TimeHandler(ReplicaContext context, Writer writer) {
         this.context = context;
@@ -32,7 +38,7 @@ final class TimeHandler {
     /// A member of an earlier release calls a time agreed that it has from a single peer. So only
     /// its clock counts.
     void received(ReplicaId from, PeerMessage.TimeOfDay theirs) {
-        if (context.membership().remains(from)) {
+        if (context.membership().remains(from) && !context.membership().isEdge(from)) {
             context.time
                     .machines()
                     .heard(
@@ -43,11 +49,26 @@ final class TimeHandler {
         }
     }
 
+    void floorFound(Instant floor) {
+        storedFloor = floor;
+        context.time.floorFound(floor);
+    }
+
+    /// @param step the least difference to the stored floor that is worth a write
+    void storeFloor(Duration step) {
+        var floor = context.time.machines().floor().orElse(null);
+        if (floor != null && Duration.between(storedFloor, floor).abs().compareTo(step) >= 0) {
+            storedFloor = floor;
+            context.outbox.emit(new Action.StoreTimeFloor(floor));
+        }
+    }
+
     void step() {
         if (context.time.steady().isBefore(nextLook)) {
             return;
         }
         nextLook = context.time.steady().plus(context.time.greetings(1));
+        storeFloor(context.time.greetings(STORE_AFTER));
         var clocks = context.time.machines();
         var isAhead = clocks.correction().plus(context.settings.maxDrift()).isNegative();
         if (isAhead && !clocks.isAgreed()

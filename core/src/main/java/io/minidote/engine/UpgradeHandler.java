@@ -1,6 +1,7 @@
 package io.minidote.engine;
 
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
@@ -58,7 +59,7 @@ final class UpgradeHandler {
     /// Announces what a replica accepts before it joins, so that a complete upgrade stays complete.
     ///
     /// @return whether it may join
-    boolean admits(ReplicaId replica) {
+    boolean admits(ReplicaId replica, Role role) {
         var accepts = accepting.get(replica);
         var level = accepts == null ? 0 : Math.min(accepts.level(), release.level());
         var required =
@@ -67,6 +68,13 @@ final class UpgradeHandler {
                         : 0;
         if (level < required) {
             context.send(replica.name(), new PeerMessage.Refused(Upgrade.REFUSAL));
+            return false;
+        }
+        if (role.isEdge() && accepts != null && accepts.largest() < writer.limit.mostBytes()) {
+            var why =
+                    "limit.transaction is %d bytes at this edge, but the cluster needs %d: raise limit.value and the heap"
+                            .formatted(accepts.largest(), writer.limit.mostBytes());
+            context.send(replica.name(), new PeerMessage.Refused(why));
             return false;
         }
         return accepts == null || issue(replica, level, required, accepts.largest());

@@ -1,6 +1,7 @@
 package io.minidote.eviction;
 
 import io.minidote.base.Bytes;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -8,12 +9,17 @@ import org.jspecify.annotations.Nullable;
 /// pass the writer, and `CONFIG SET` changes the settings while the node runs.
 public final class Eviction {
 
+    /// The reason why an edge has no policy.
+    public static final String NOT_AT_EDGE =
+            "an edge evicts nothing, because its evictions would delete the keys at all members";
+
     private static final Bytes FIRST_DATABASE = Bytes.of("0");
 
     private volatile EvictionPolicy policy = EvictionPolicy.NOEVICTION;
     private volatile long max;
     private volatile long room = Long.MAX_VALUE;
     private volatile boolean isLogFull;
+    private volatile boolean isEdge;
     private volatile Predicate<Bytes> buckets = databases(16);
 
     /// Null unless the policy depends on the use of keys.
@@ -44,6 +50,17 @@ public final class Eviction {
             uses = chosen.byUse() ? new UseTable(chosen.byFrequency()) : null;
             policy = chosen;
         }
+    }
+
+    public void setEdge(boolean isEdge) {
+        this.isEdge = isEdge;
+    }
+
+    /// The reason why a policy can't be chosen.
+    public Optional<String> refusal(EvictionPolicy wanted) {
+        return isEdge && wanted != EvictionPolicy.NOEVICTION
+                ? Optional.of(NOT_AT_EDGE)
+                : Optional.empty();
     }
 
     public boolean isOn() {

@@ -107,6 +107,9 @@ final class Ledger {
 
     /// The first members get the remainder. A join raises no share.
     private long share(ReplicaId member) {
+        if (shareholder.edges().contains(member)) {
+            return 0;
+        }
         var before = 0;
         for (var other : shareholder.members()) {
             before += other.compareTo(member) < 0 ? 1 : 0;
@@ -161,12 +164,11 @@ final class Ledger {
     /// refused a client gets the last rights.
     void lend(ReplicaId to, boolean hasAsked) {
         recordSeat();
-        if (counters.exists() && shareholder.members().contains(to)) {
+        var isEdge = shareholder.edges().contains(to);
+        if (counters.exists() && (isEdge || shareholder.members().contains(to))) {
+            var parts = shareholder.members().size() + (isEdge ? shareholder.edges().size() : 0);
             var available = available();
-            var ahead =
-                    2 * free(to) <= share(to)
-                            ? (available - free(to)) / shareholder.members().size()
-                            : 0;
+            var ahead = 2 * free(to) <= share(to) ? (available - free(to)) / parts : 0;
             var rights =
                     Math.clamp(
                             Math.max(ahead, hasAsked ? get(Column.LACKING, to) : 0), 0, available);
@@ -176,7 +178,9 @@ final class Ledger {
     }
 
     private void recordSeat() {
-        if (shareholder.isKnown() && !writing.read(known).exists()) {
+        if (shareholder.isKnown()
+                && shareholder.members().contains(shareholder.self())
+                && !writing.read(known).exists()) {
             make(new Change<>(known, new ResettableCounter.Operation.Increment(1)));
         }
     }

@@ -28,6 +28,8 @@ import java.util.TreeSet;
 /// - *It has started over:* a cluster exists, so it founds none, and no peer founds one with it.
 /// - *It has data and no peer is complete,* because all lost the end of their logs at once: the
 ///   lowest name continues when it has all that the others have.
+///
+/// Only hubs count in all of this. An edge asks a complete hub, and otherwise waits.
 public final class JoinDecision {
 
     /// The next step of this replica towards the cluster.
@@ -47,6 +49,7 @@ public final class JoinDecision {
     public final NearDonors nearDonors;
 
     private final ReplicaId self;
+    private final Role role;
     private final Seeds seeds;
     private final boolean startedOver;
 
@@ -85,12 +88,14 @@ public final class JoinDecision {
     /// @param peers the names of the other replicas it was configured with
     public JoinDecision(
             ReplicaId self,
+            Role role,
             Seeds seeds,
             boolean startedOver,
             List<String> peers,
             Duration silentAfter) {
         this.self = self;
         this.silentAfter = silentAfter;
+        this.role = role;
         this.seeds = seeds;
         nearDonors = new NearDonors(self, silentAfter);
         this.startedOver = startedOver;
@@ -137,7 +142,10 @@ public final class JoinDecision {
         }
         heard.put(name, new Heard(envelope.from(), envelope.cluster(), hello, now));
         list();
-        if (mine == 0 && hello.phase() == Phase.COMPLETE && adopted == 0) {
+        if (mine == 0
+                && hello.phase() == Phase.COMPLETE
+                && adopted == 0
+                && !hello.role().isEdge()) {
             adopted = envelope.cluster();
         }
         return before == null
@@ -174,8 +182,8 @@ public final class JoinDecision {
 
     /// Makes the lowest names the list of founders, as soon as as many as expected were heard.
     private void list() {
-        if (!listed && !startedOver && seeds.expect() > 0 && heard.size() + 1 >= seeds.expect()) {
-            var names = new TreeSet<>(heard.keySet());
+        if (!listed && !startedOver && seeds.expect() > 0 && hubs().size() + 1 >= seeds.expect()) {
+            var names = new TreeSet<>(hubNames());
             names.add(self.name());
             configured = names.stream().limit(seeds.expect()).toList();
             listed = true;
@@ -190,6 +198,15 @@ public final class JoinDecision {
                         it.from().equals(replica)
                                 ? new Heard(replica, it.cluster(), it.hello(), now)
                                 : it);
+    }
+
+    /// The latest greetings of the hubs.
+    private List<Heard> hubs() {
+        return heard.values().stream().filter(each -> !each.hello().role().isEdge()).toList();
+    }
+
+    private List<String> hubNames() {
+        return hubs().stream().map(each -> each.from().name()).toList();
     }
 
     public void forget(String name) {
@@ -248,7 +265,9 @@ public final class JoinDecision {
         var complete = heardIn(cluster, Phase.COMPLETE).stream().map(Heard::from).toList();
         if (!complete.isEmpty()) {
             var donors =
-                    phase == Phase.EMPTY ? nearDonors.among(complete, takesState, now) : complete;
+                    phase == Phase.EMPTY && !role.isEdge()
+                            ? nearDonors.among(complete, takesState, now)
+                            : complete;
             return donors.isEmpty()
                     ? new Step.Wait("waiting for a member at the site " + nearDonors.site())
                     : new Step.Ask(donors.get(attempts++ % donors.size()));
@@ -258,13 +277,15 @@ public final class JoinDecision {
         }
         if (phase == Phase.EMPTY) {
             adopted = 0; // its complete members are silent, and may return without it
-            return found();
         }
-        return continueWithoutMember(clock, membership);
+        if (role.isEdge()) {
+            return new Step.Wait("waiting for a hub: only a hub admits an edge");
+        }
+        return phase == Phase.EMPTY ? found() : continueWithoutMember(clock, membership);
     }
 
     private List<Heard> heardIn(long cluster, Phase phase) {
-        return heard.values().stream()
+        return hubs().stream()
                 .filter(each -> each.cluster() == cluster && each.hello().phase() == phase)
                 .toList();
     }
@@ -276,11 +297,18 @@ public final class JoinDecision {
         if (!listed) {
             return new Step.Wait(waitingForPeer());
         }
+        for (var name : configured) {
+            if (roleOf(name).filter(Role::isEdge).isPresent()) {
+                return new Step.Wait(
+                        name
+                                + " is an edge, and founds no cluster: remove it from the nodes of all hubs");
+            }
+        }
         var missing = missing(configured);
         if (!missing.isEmpty()) {
             return new Step.Wait("waiting to hear from " + String.join(", ", missing));
         }
-        for (var each : heard.values()) {
+        for (var each : hubs()) {
             if (each.hello().phase() != Phase.EMPTY) {
                 return new Step.Wait(
                         "waiting for %s, which has data of cluster %016x, to be complete"
@@ -303,7 +331,7 @@ public final class JoinDecision {
             return new Step.Wait("waiting for " + configured.getFirst() + " to found the cluster");
         }
         var unanswered =
-                heard.values().stream()
+                hubs().stream()
                         .filter(each -> !isCurrent(each.hello()))
                         .map(each -> each.from().name())
                         .filter(configured::contains)
@@ -318,10 +346,10 @@ public final class JoinDecision {
             return "waiting for a member of the cluster that goes on without its earlier replica:"
                     + " if there is none, start one node with --new-replica --found on its data in aside/";
         }
-        if (heard.isEmpty()) {
+        if (hubs().isEmpty()) {
             return "waiting for a node at " + seeds.where();
         }
-        var names = String.join(", ", heard.keySet());
+        var names = String.join(", ", hubNames());
         return seeds.expect() > 0
                 ? "heard %s, but join-expect is %d nodes".formatted(names, seeds.expect())
                 : ("heard %s, and none has data to join: give one of them --found if no "
@@ -338,7 +366,8 @@ public final class JoinDecision {
         }
         var names = new TreeSet<>(this.names);
         names.addAll(configured);
-        membership.remaining().forEach(member -> names.add(member.name()));
+        membership.edges().keySet().forEach(edge -> names.remove(edge.name()));
+        membership.hubs().forEach(hub -> names.add(hub.name()));
         var missing = missing(names);
         if (!missing.isEmpty()) {
             return new Step.Wait(

@@ -68,11 +68,18 @@ public record Membership(
     /// @param at the cut
     /// @param by the first event of the `Transaction.Retired`: a replica that has it has all events
     ///   up to the cut
-    public record Retirement(long at, Dot by) {
+    /// @param wasEdge whether the replica was an edge
+    public record Retirement(long at, Dot by, boolean wasEdge) {
+
+        public Retirement(long at, Dot by) {
+            this(at, by, false);
+        }
 
         private Retirement or(Retirement other) {
             return new Retirement(
-                    Math.min(at, other.at), by.compareTo(other.by) <= 0 ? by : other.by);
+                    Math.min(at, other.at),
+                    by.compareTo(other.by) <= 0 ? by : other.by,
+                    wasEdge || other.wasEdge);
         }
     }
 
@@ -135,6 +142,12 @@ public record Membership(
         return edges.containsKey(replica);
     }
 
+    /// The same, also for a retired replica.
+    public boolean isOrWasEdge(ReplicaId replica) {
+        var retirement = retired.get(replica);
+        return retirement == null ? isEdge(replica) : retirement.wasEdge();
+    }
+
     public Role role(ReplicaId member) {
         return edges.getOrDefault(member, Role.HUB);
     }
@@ -194,8 +207,14 @@ public record Membership(
         return new Membership(cluster, more, leaving, retired, reissued, ended, edges);
     }
 
-    /// Records the role with which a member was admitted.
+    /// Records the role with which a replica was admitted.
     public Membership withRole(ReplicaId member, Role role) {
+        var end = retired.get(member);
+        if (role.isEdge() && end != null) {
+            var more = new TreeMap<>(retired);
+            more.put(member, new Retirement(end.at(), end.by(), true));
+            return new Membership(cluster, joins, leaving, more, reissued, ended, edges);
+        }
         if (!role.isEdge() || !contains(member)) {
             return this;
         }
@@ -231,7 +250,10 @@ public record Membership(
                         cluster,
                         joins,
                         leaving,
-                        merged(retired, ofOne(replica, new Retirement(at, by)), Retirement::or),
+                        merged(
+                                retired,
+                                ofOne(replica, new Retirement(at, by, isEdge(replica))),
+                                Retirement::or),
                         reissued,
                         ended,
                         edges)
@@ -354,6 +376,29 @@ public record Membership(
         return !ceased(leaver).containsKey(member) && !excused(member, leaver);
     }
 
+    /// Whether the cut of `leaver` does not wait for `member`, an edge of another site. Such an
+    /// edge has the events of a leaving edge only from hubs, so it has no more than they report.
+    /// That does not hold while a hub is leaving: it may never report.
+    private boolean isDistant(ReplicaId member, ReplicaId leaver) {
+        return isEdge(leaver)
+                && isEdge(member)
+                && !shareSite(member, leaver)
+                && leaving.keySet().stream().allMatch(this::isEdge);
+    }
+
+    private boolean isAwaited(ReplicaId member, ReplicaId leaver) {
+        return owesCeasing(member, leaver) && !isDistant(member, leaver);
+    }
+
+    /// Whether `hub` has more events of a leaving edge than it has reported. It has to report again
+    /// before it retires another hub: that one may have given these events to distant edges, whose
+    /// reports then no longer count.
+    public boolean hasUnreported(ReplicaId hub, VectorClock delivered) {
+        return leaving.keySet().stream()
+                .filter(this::isEdge)
+                .anyMatch(edge -> delivered.get(edge) > ceased(edge).getOrDefault(hub, 0L));
+    }
+
     /// Whether `member` has not reported on a leaving member, and its report would raise no cut.
     boolean mayCeaseUnasked(ReplicaId member, VectorClock delivered) {
         return leaving.values().stream().anyMatch(ceased -> !ceased.containsKey(member))
@@ -381,7 +426,7 @@ public record Membership(
         while (!outside.isEmpty() && !cuts.isEmpty()) {
             var member = outside.remove();
             for (var leaver : List.copyOf(cuts.keySet())) {
-                if (owesCeasing(member, leaver)) {
+                if (isAwaited(member, leaver)) {
                     cuts.remove(leaver);
                     if (contains(leaver)) {
                         outside.add(leaver);
@@ -406,7 +451,7 @@ public record Membership(
         var group = new ArrayList<>(List.of(leaver));
         for (var i = 0; i < group.size(); i++) {
             for (var member : members()) {
-                if (!group.contains(member) && owesCeasing(member, group.get(i))) {
+                if (!group.contains(member) && isAwaited(member, group.get(i))) {
                     (remains(member) ? awaited : group).add(member);
                 }
             }
@@ -425,7 +470,10 @@ public record Membership(
         var ready = new TreeMap<>(cuts());
         for (var member : ready.isEmpty() ? List.<ReplicaId>of() : remaining()) {
             var floor = floors.apply(member);
-            ready.entrySet().removeIf(cut -> floor.get(cut.getKey()) < cut.getValue());
+            ready.entrySet()
+                    .removeIf(cut ->
+                            floor.get(cut.getKey()) < cut.getValue()
+                                    && !isDistant(member, cut.getKey()));
         }
         return ready;
     }
@@ -436,13 +484,16 @@ public record Membership(
 
     /// Whether `member` remains and its number of events of `leaver` counts for the cut.
     public boolean hasSay(ReplicaId member, ReplicaId leaver) {
-        return remains(member) && (!excused(member, leaver) || ceased(leaver).containsKey(member));
+        return remains(member)
+                && (!excused(member, leaver) && !isDistant(member, leaver)
+                        || ceased(leaver).containsKey(member));
     }
 
     /// Whether the events of `leaver` that a transaction of `member` has seen are within the cut.
     /// An excused member that owes a report on another leaving member reports on `leaver`, too.
     public boolean vouchesFor(ReplicaId member, ReplicaId leaver) {
-        return hasSay(member, leaver) || remains(member) && owesCeasing(member);
+        return hasSay(member, leaver)
+                || remains(member) && owesCeasing(member) && !isDistant(member, leaver);
     }
 
     /// Whether events of `origin` up to `last` may be accepted from `from`. Events of a leaving
@@ -484,7 +535,7 @@ public record Membership(
     /// Two sides that forgot each other have an heir each. Only one of them acts: a side inherits
     /// nothing if as many members as it has, or more, may exist elsewhere.
     ///
-    /// @param stable the clock that every member has
+    /// @param stable the clock that every hub has; only hubs retire replicas
     public Optional<ReplicaId> heir(ReplicaId forgotten, VectorClock stable) {
         var heir = forgotten;
         for (var left = retired.size();
@@ -502,17 +553,16 @@ public record Membership(
         return Optional.empty();
     }
 
-    /// Whether more members remain than there are names under which a forgotten replica may still
-    /// run.
+    /// Whether more hubs remain than there are names under which a forgotten hub may still run.
     private boolean isLargerSide() {
         var elsewhere = new TreeSet<String>();
         for (var replicas : List.of(leaving.keySet(), retired.keySet())) {
             replicas.stream()
-                    .filter(each -> !ended.contains(each))
+                    .filter(each -> !ended.contains(each) && !isOrWasEdge(each))
                     .forEach(each -> elsewhere.add(each.name()));
         }
         remaining().forEach(member -> elsewhere.remove(member.name()));
-        return remaining().size() > elsewhere.size();
+        return hubs().size() > elsewhere.size();
     }
 
     // --- clocks

@@ -162,6 +162,23 @@ public final class RemovalDecision {
         return Collections.unmodifiableSortedSet(heard);
     }
 
+    /// The hubs among them.
+    public SortedSet<ReplicaId> heardHubs(Membership membership) {
+        var heard = new TreeSet<>(membership.hubs());
+        heard.removeIf(each -> !hears(each));
+        return Collections.unmodifiableSortedSet(heard);
+    }
+
+    /// Whether more than half of all hubs are heard.
+    public boolean hearsMajority(Membership membership) {
+        return 2 * heardHubs(membership).size() > membership.hubs().size();
+    }
+
+    /// Whether this replica or a reachable member hears `replica`.
+    public boolean isAlive(ReplicaId replica) {
+        return heard.containsKey(replica) || told.containsKey(replica);
+    }
+
     /// Whether all members remain and are heard.
     public boolean hearsAll(Membership membership) {
         if (complete.filter(membership::equals).isEmpty()) {
@@ -227,7 +244,7 @@ public final class RemovalDecision {
         var since = Optional.ofNullable(heard.get(joiner)).map(Heard::since).orElse(now);
         for (var member : membership.remaining()) {
             if (member.name().equals(joiner.name())) {
-                var others = new TreeSet<>(heard(membership));
+                var others = new TreeSet<>(heardHubs(membership));
                 others.removeAll(List.of(self, member));
                 var sign = sign(member, since, newcomers.knownToAll(joiner, others).orElse(since));
                 if (sign.isPresent()) {
@@ -317,6 +334,9 @@ public final class RemovalDecision {
         if (replica.equals(self)) {
             return refused("%s is this replica itself: it can leave", replica);
         }
+        if (membership.isEdge(self) && !replica.name().equals(self.name())) {
+            return refused("this node is an edge: ask a hub to forget %s", replica);
+        }
         if (!hasListened()) {
             return refused(
                     "this replica started a moment ago and may not have heard %s yet: try again in"
@@ -327,14 +347,14 @@ public final class RemovalDecision {
         if (sign.isPresent()) {
             return refused("%s is alive: it %s", replica, sign.get());
         }
-        var all = membership.remaining();
+        var all = membership.hubs();
         var silent = all.stream().filter(each -> !hears(each)).toList();
         return force || 2 * (all.size() - silent.size()) > all.size()
                 ? new Verdict.Forget(replica)
                 : refused(
-                        "more than half of the %d members must be heard, but these are silent: %s;"
+                        "more than half of the %d %s must be heard, but these are silent: %s;"
                                 + " should they be gone for good too, force it",
-                        all.size(), words(silent));
+                        all.size(), membership.hasEdges() ? "hubs" : "members", words(silent));
     }
 
     private static Verdict refused(String why, Object... values) {
@@ -360,17 +380,19 @@ public final class RemovalDecision {
             }
         }
         if (membership.owesCeasing(self) || isExcusedTooLong(membership, delivered)) {
-            var upTo = new TreeMap<ReplicaId, Long>();
-            membership
-                    .leaving()
-                    .keySet()
-                    .forEach(leaver -> upTo.put(leaver, delivered.get(leaver)));
-            return Optional.of(new Transaction.Ceased(upTo));
+            return Optional.of(report(membership, delivered));
         }
         if (membership.leaving().isEmpty()) {
             decided = membership;
         }
         return Optional.empty();
+    }
+
+    /// The report of this replica on all leaving members.
+    public static Transaction report(Membership membership, VectorClock delivered) {
+        var upTo = new TreeMap<ReplicaId, Long>();
+        membership.leaving().keySet().forEach(leaver -> upTo.put(leaver, delivered.get(leaver)));
+        return new Transaction.Ceased(upTo);
     }
 
     /// Other members may not count this replica as excused: they knew of a second admission of the
@@ -409,22 +431,25 @@ public final class RemovalDecision {
                         !membership.mayTake(leaver, peer.clock().get(leaver), peer.replica()));
     }
 
-    /// Whether this replica is the lowest reachable member. Then it alone retires replicas; several
-    /// members that do so cause no harm.
+    /// Whether this replica is the lowest reachable hub. Then it alone retires replicas; several
+    /// hubs that do so cause no harm.
     public boolean isLowestHeard(Membership membership) {
-        return membership.remaining().headSet(self).stream().noneMatch(this::hears);
+        return !membership.isEdge(self)
+                && membership.hubs().headSet(self).stream().noneMatch(this::hears);
     }
 
     // --- leaving
 
-    /// The reachable members that lack something of `needed`, in words; empty once there is a
-    /// reachable member and none lacks anything.
+    /// The reachable hubs that lack something of `needed`, in words; empty once there is a
+    /// reachable hub and none lacks anything.
     public Optional<String> behind(
             VectorClock needed, Membership membership, List<AntiEntropy.PeerState> peers) {
         var others = new TreeSet<ReplicaId>();
         var behind = new TreeSet<ReplicaId>();
         for (var peer : peers) {
-            if (membership.remains(peer.replica()) && hears(peer.replica())) {
+            if (membership.remains(peer.replica())
+                    && !membership.isEdge(peer.replica())
+                    && hears(peer.replica())) {
                 others.add(peer.replica());
                 if (!peer.clock().covers(needed)) {
                     behind.add(peer.replica());
@@ -432,7 +457,8 @@ public final class RemovalDecision {
             }
         }
         if (others.isEmpty()) {
-            return Optional.of("no other member is heard");
+            return Optional.of(
+                    membership.hasEdges() ? "no other hub is heard" : "no other member is heard");
         }
         return behind.isEmpty()
                 ? Optional.empty()

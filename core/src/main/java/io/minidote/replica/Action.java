@@ -17,6 +17,7 @@ import io.minidote.state.View;
 import io.minidote.store.Layout;
 import io.minidote.transaction.Announcement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -34,6 +35,10 @@ public sealed interface Action {
     /// Replaces the stored reports of the members. The next start finds them in
     /// [Input.ReportsFound], or earlier ones.
     record StoreReports(NavigableMap<ReplicaId, Stability.Report> reports) implements Action {}
+
+    /// Replaces the earliest time of day at the next start of an edge. That start finds it in
+    /// [Input.TimeFloorFound], or an earlier one.
+    record StoreTimeFloor(Instant floor) implements Action {}
 
     /// Makes this the view that clients read.
     record Publish(View view) implements Action {}

@@ -8,7 +8,7 @@ import java.util.SortedSet;
 ///
 /// @param group its name in clocks; a restart gives it another
 /// @param founder its first and at first only voter
-/// @param members the members that may keep a vote: none of them leaves or is forgotten, unless a
+/// @param members the hubs that may keep a vote: none of them leaves or is forgotten, unless a
 ///   majority of the voters is forgotten
 /// @param reachable those of them that may get a vote: they are reachable and have all data
 /// @param relayed the members whose messages are sent by [Input.Relay]

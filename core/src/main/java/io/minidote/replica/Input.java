@@ -165,6 +165,9 @@ public sealed interface Input {
     /// Whether the node has a trouble for which clients should prefer another one.
     record Troubled(boolean isTroubled) implements OfFailover {}
 
+    /// The time of an earlier [Action.StoreTimeFloor]. Comes with the first step.
+    record TimeFloorFound(Instant floor) implements Input {}
+
     /// The reports of an earlier [Action.StoreReports]. Comes with the first step.
     record ReportsFound(NavigableMap<ReplicaId, Stability.Report> reports) implements Input {}
 

@@ -68,7 +68,7 @@ final class Deadlock {
         }
         var membership = host.state().membership();
         var voters = quorum.status.effectiveVoters();
-        var expectsNews = membership.remaining().size() > 1 || voters.contains(host.self());
+        var expectsNews = membership.hubs().size() > 1 || voters.contains(host.self());
         if (isHalfForgotten() && (!expectsNews || host.hasLasted(leaderless, FOR_NEWS))) {
             var forgotten = voters.stream().filter(membership::isForgotten).toList();
             var cause = "no majority is left without the forgotten voters " + names(forgotten);
@@ -101,7 +101,7 @@ final class Deadlock {
     }
 
     private List<ReplicaId> unreachable() {
-        return host.state().membership().remaining().stream()
+        return host.state().membership().hubs().stream()
                 .filter(member -> !quorum.routes.reaches(member))
                 .toList();
     }

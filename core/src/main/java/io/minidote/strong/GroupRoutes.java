@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 /// A replica that misses a member sends it a [Message.RouteCheck] through some of its peers. Each
 /// check and each echo that arrives leaves a route back to its sender. So a route has worked
 /// lately, and all its nodes relay: the earlier release drops these messages.
+///
+/// An edge sends all its messages to its uplink, which passes them on to the leader. Each of them
+/// leaves a route back to the edge, and no checks are sent for it.
 final class GroupRoutes {
     /// The maximum number of relays of one message. It ends loops while routes change.
     static final int MOST_RELAYS = 8;
@@ -42,6 +45,9 @@ final class GroupRoutes {
 
     private final Map<ReplicaId, Search> missed = new TreeMap<>();
 
+    /// The routes to the edges that have sent a message within `strong.timeout`.
+    private final Map<ReplicaId, Route> toEdges = new TreeMap<>();
+
     GroupRoutes(Host host, ReplicaId group) {
         this.host = host;
         this.group = group;
@@ -49,7 +55,7 @@ final class GroupRoutes {
 
     /// Whether a member is reachable, directly or through others.
     boolean reaches(ReplicaId member) {
-        return host.reaches(member) || route(member) != null;
+        return host.reaches(member) || route(member) != null || toEdges.containsKey(member);
     }
 
     /// The first relay for each member that has a route.
@@ -72,7 +78,10 @@ final class GroupRoutes {
 
     /// A route precedes the link: a member that sends checks does not hear this replica.
     private ReplicaId next(ReplicaId member) {
-        var route = route(member);
+        if (host.settings().isEdge()) {
+            return host.uplink().orElse(member);
+        }
+        var route = toEdges.containsKey(member) ? toEdges.get(member) : route(member);
         return route == null ? member : route.via();
     }
 
@@ -88,6 +97,16 @@ final class GroupRoutes {
     private void send(ReplicaId to, Message message, BiConsumer<ReplicaId, PeerMessage> link) {
         var next = next(to);
         link.accept(next, packed(next.equals(to) ? message : addressed(to, message)));
+    }
+
+    /// Notes the peer through which a message of an edge has come.
+    void heardEdge(ReplicaId edge, ReplicaId via) {
+        toEdges.put(edge, new Route(via, 0, host.now()));
+    }
+
+    /// Sends the message of an edge to the leader.
+    void passOn(ReplicaId edge, ReplicaId leader, Message message) {
+        host.send(next(leader), packed(new Message.Relayed(edge, leader, 1, message)));
     }
 
     /// Sends a message of the consensus library.
@@ -109,7 +128,8 @@ final class GroupRoutes {
 
     /// Sends checks to the missed members.
     void step(Predicate<ReplicaId> isNeeded) {
-        var members = host.state().membership().remaining();
+        var members = host.state().membership().hubs();
+        toEdges.values().removeIf(route -> host.now().isAfter(route.heard().plus(host.timeout)));
         routes.keySet().retainAll(members);
         missed.keySet().retainAll(members);
         for (var member : members) {
@@ -127,7 +147,7 @@ final class GroupRoutes {
     }
 
     private void check(ReplicaId member, Search search) {
-        var peers = new ArrayList<>(host.state().membership().remaining());
+        var peers = new ArrayList<>(host.state().membership().hubs());
         peers.removeIf(peer -> peer.equals(host.self()) || !host.reaches(peer));
         if (peers.isEmpty()) {
             return;
@@ -152,6 +172,12 @@ final class GroupRoutes {
         var membership = host.state().membership();
         if (from.equals(host.self()) || !membership.contains(from) || !membership.contains(to)) {
             return false;
+        }
+        if (host.settings().isEdge()) {
+            return isOwn;
+        }
+        if (membership.isEdge(from)) {
+            heardEdge(from, peer);
         }
         if (relayed.message() instanceof Message.RouteCheck(var isEcho)) {
             if (!peer.equals(from) && (isOwn && !isEcho || !host.reaches(from))) {

@@ -25,6 +25,7 @@ import io.minidote.transaction.Effect;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -205,6 +206,11 @@ public final class Host {
                         .reaches(
                                 member,
                                 Durations.times(context.settings.limits().helloEvery(), SILENT));
+    }
+
+    /// The hub that this edge is connected to.
+    Optional<ReplicaId> uplink() {
+        return context.uplink();
     }
 
     /// The events that another member has reported to be on its disk.

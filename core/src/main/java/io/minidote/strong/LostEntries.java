@@ -82,7 +82,7 @@ final class LostEntries {
     }
 
     private List<ReplicaId> reachable() {
-        return host.state().membership().remaining().stream()
+        return host.state().membership().hubs().stream()
                 .filter(member -> !member.equals(host.self()) && quorum.routes.reaches(member))
                 .toList();
     }

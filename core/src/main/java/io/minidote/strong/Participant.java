@@ -27,9 +27,14 @@ import org.jspecify.annotations.Nullable;
 
 /// The part of one replica in one group: it has its calls run, delivers the committed entries, and
 /// may be the [Leader].
+///
+/// An edge only has its calls run. It knows neither the voters nor the leader, and gets the entries
+/// from its uplink like other updates.
 public final class Participant {
 
     private static final Intent WITHOUT_ROOM = _ -> new Intent.Outcome.Refused(HeapFull.WHY);
+    private static final String NO_UPLINK = "this edge has no link to a hub";
+
     private final Host host;
     private final ReplicaId group;
     private final Quorum quorum;
@@ -108,6 +113,9 @@ public final class Participant {
 
     /// The response to new calls, if they can't succeed now.
     public Optional<Response> refusal() {
+        if (host.settings().isEdge() && host.uplink().isEmpty()) {
+            return Optional.of(new Response.NoQuorum(NO_UPLINK));
+        }
         return quorum.isLost()
                 ? Optional.of(new Response.NoQuorum(advised(quorum.trouble())))
                 : advice().map(Response.NoQuorum::new);
@@ -161,7 +169,8 @@ public final class Participant {
 
     /// Messages for the peer of this name may have been lost.
     public void lost(String peer) {
-        if (quorum.status.leader().filter(it -> it.name().equals(peer)).isPresent()) {
+        if (host.settings().isEdge()
+                || quorum.status.leader().filter(it -> it.name().equals(peer)).isPresent()) {
             own.sendAgain();
         }
     }
@@ -180,7 +189,24 @@ public final class Participant {
 
     public void received(ReplicaId from, Bytes bytes) {
         if (Message.read(bytes) instanceof Decoded.Value<Message>(var message)) {
-            received(from, message);
+            if (host.state().membership().isEdge(from)) {
+                receivedFromEdge(from, message);
+            } else {
+                received(from, message);
+            }
+        }
+    }
+
+    private void receivedFromEdge(ReplicaId edge, Message message) {
+        if (message instanceof Message.Relayed relayed && relayed.from().equals(edge)) {
+            receivedFromEdge(edge, relayed.message());
+        } else if (message instanceof Message.Calls || message instanceof Message.Offer) {
+            quorum.routes.heardEdge(edge, edge);
+            if (leader != null) {
+                received(edge, message);
+            } else {
+                quorum.otherLeader().ifPresent(to -> quorum.routes.passOn(edge, to, message));
+            }
         }
     }
 
@@ -237,7 +263,7 @@ public final class Participant {
             }
             committed.pollFirstEntry();
             if (leader != null) {
-                for (var member : host.state().membership().remaining()) {
+                for (var member : host.state().membership().hubs()) {
                     if (!member.equals(host.self())
                             && !quorum.status.votes(member)
                             && host.reaches(member)) {
@@ -259,9 +285,11 @@ public final class Participant {
 
     /// Runs the calls that this replica has to run.
     public void step() {
-        quorum.routes.step(quorum::needs);
-        lostEntries.step(needed(), leader != null);
-        deadlock.step();
+        if (!host.settings().isEdge()) {
+            quorum.routes.step(quorum::needs);
+            lostEntries.step(needed(), leader != null);
+            deadlock.step();
+        }
         own.giveUp(host.now(), this::trouble);
         turns.entrySet().removeIf(turn -> takeTurn(turn.getKey(), turn.getValue()));
         if (leader != null) {
@@ -288,6 +316,13 @@ public final class Participant {
     }
 
     private String trouble() {
+        if (host.settings().isEdge()) {
+            return host.uplink()
+                    .map(hub ->
+                            "no result through the uplink %s within strong.timeout"
+                                    .formatted(hub.name()))
+                    .orElse(NO_UPLINK);
+        }
         var awaited = counter() == 0 ? Rules.awaited(host) : List.<ReplicaId>of();
         return advised(
                 awaited.isEmpty()
@@ -324,7 +359,9 @@ public final class Participant {
         if (leader != null) {
             leader.propose();
         } else if (!own.isEmpty() && counter() > 0) {
-            quorum.otherLeader().ifPresent(to -> own.send(message -> quorum.send(to, message)));
+            quorum.otherLeader()
+                    .or(host::uplink)
+                    .ifPresent(to -> own.send(message -> quorum.send(to, message)));
         }
     }
 
@@ -338,9 +375,9 @@ public final class Participant {
         }
     }
 
-    /// Asks all members to take this replica's vote away.
+    /// Asks all hubs to take this replica's vote away.
     public void announceLeave() {
-        for (var member : host.state().membership().remaining()) {
+        for (var member : host.state().membership().hubs()) {
             if (!member.equals(host.self())) {
                 quorum.send(member, new Message.Leaving());
             }
@@ -351,7 +388,7 @@ public final class Participant {
     /// @param isComplete whether a member has all data
     public GroupPlan plan(Predicate<ReplicaId> isComplete) {
         leaving.values().removeIf(host.now()::isAfter);
-        var members = new TreeSet<>(host.state().membership().remaining());
+        var members = new TreeSet<>(host.state().membership().hubs());
         members.removeAll(leaving.keySet());
         var reachable = new TreeSet<>(members);
         reachable.removeIf(member -> !quorum.routes.reaches(member) || !isComplete.test(member));

@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Sends this replica's state to replicas that lack updates which the logs no longer have.
 ///
@@ -128,7 +129,7 @@ public final class Donor {
                         StateFetcher.MOST_UNSTORED / 2);
         this.transit = transit;
         this.context = context;
-        keptLog = new KeptLog(intervals(TransferMeter.KEPT), context);
+        keptLog = new KeptLog(context);
     }
 
     private Duration intervals(int count) {
@@ -179,12 +180,27 @@ public final class Donor {
     }
 
     private void admit() {
-        while (!queued.isEmpty() && transfers.size() + wanting.size() < limits.transfers()) {
-            var next = queued.pollFirstEntry();
-            if (!next.getValue().plus(limits.retryAfter()).isBefore(now)) {
-                wanting.add(next.getKey());
+        for (var each = queued.entrySet().iterator(); each.hasNext(); ) {
+            var next = each.next();
+            if (hasRoomFor(next.getKey())) {
+                if (!next.getValue().plus(limits.retryAfter()).isBefore(now)) {
+                    wanting.add(next.getKey());
+                }
+                each.remove();
             }
         }
+    }
+
+    /// `limit.transfers` applies to hubs and to edges apart, so no hub waits for an edge.
+    private boolean hasRoomFor(ReplicaId receiver) {
+        return Stream.concat(transfers.keySet().stream(), wanting.stream())
+                        .filter(other -> isAlike(receiver, other))
+                        .count()
+                < limits.transfers();
+    }
+
+    private boolean isAlike(ReplicaId one, ReplicaId other) {
+        return context.isEdge(one) == context.isEdge(other);
     }
 
     private void proceed(Transfer transfer, int from) {
@@ -385,14 +401,18 @@ public final class Donor {
 
     /// The number of intervals for which the file of a silent receiver is kept.
     private int patience(Transfer transfer) {
-        var isAwaited = !queued.isEmpty();
+        var isAwaited = queued.keySet().stream().anyMatch(next -> isAlike(next, transfer.to));
         if (context.isDiskFull() || isAwaited && transfer.meter.isCheapToRepeat()) {
             return SILENT;
         }
         if (!resumes(transfer.to)) {
             return REUSED;
         }
-        return isAwaited ? TransferMeter.OUTAGE : TransferMeter.KEPT;
+        return isAwaited ? TransferMeter.OUTAGE : kept(transfer);
+    }
+
+    private int kept(Transfer transfer) {
+        return TransferMeter.kept(context.isEdge(transfer.to));
     }
 
     private void complete(Transfer transfer) {
@@ -400,7 +420,7 @@ public final class Donor {
         transfer.meter.advanceTo(transfer.meter.total());
         context.note(
                 "sent the state to %s: %s".formatted(transfer.to, transfer.meter.summary(now)));
-        keptLog.sent(transfer.to, now);
+        keptLog.sent(transfer.to, now.plus(intervals(kept(transfer))));
         end(transfer);
     }
 

@@ -4,7 +4,6 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
 import io.minidote.state.SavedState;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,12 +34,9 @@ final class KeptLog {
     }
 
     private final Map<ReplicaId, Need> needs = new TreeMap<>();
-    private final Duration afterTransfer;
     private final TransferContext context;
 
-    /// @param afterTransfer maximum time for a receiver to merge a state and catch up
-    KeptLog(Duration afterTransfer, TransferContext context) {
-        this.afterTransfer = afterTransfer;
+    KeptLog(TransferContext context) {
         this.context = context;
     }
 
@@ -49,10 +45,11 @@ final class KeptLog {
         tell();
     }
 
-    void sent(ReplicaId receiver, Instant now) {
+    /// @param until the end of the time for the receiver to merge the state and catch up
+    void sent(ReplicaId receiver, Instant until) {
         var need = needs.get(receiver);
         if (need != null) {
-            need.until = now.plus(afterTransfer);
+            need.until = until;
         }
     }
 

@@ -443,7 +443,7 @@ public final class StateFetcher {
         pauseAfterDamage = 0;
         tolerance = FIRST_TOLERANCE;
         lastDonor = Optional.of(fetch.donor).filter(_ -> fetch.isResumable());
-        logKeptUntil = now.plus(intervals(TransferMeter.KEPT));
+        logKeptUntil = now.plus(intervals(TransferMeter.kept(context.isEdge())));
         return Optional.of(fetch.donor);
     }
 
@@ -451,7 +451,7 @@ public final class StateFetcher {
     public void mergedInPlace(ReplicaId donor) {
         whole++;
         lastDonor = Optional.of(donor);
-        logKeptUntil = now.plus(intervals(TransferMeter.KEPT));
+        logKeptUntil = now.plus(intervals(TransferMeter.kept(context.isEdge())));
     }
 
     public void failed(Input.FetchFailed failed) {
@@ -570,7 +570,8 @@ public final class StateFetcher {
             context.note("the state of %s is no longer needed".formatted(fetch.donor));
             done();
         } else if (fetch.step == Step.FOUND) {
-            if (now.isAfter(fetch.waitsSince.plus(intervals(TransferMeter.KEPT)))) {
+            if (now.isAfter(
+                    fetch.waitsSince.plus(intervals(TransferMeter.kept(context.isEdge()))))) {
                 done();
             }
         } else {
@@ -592,11 +593,11 @@ public final class StateFetcher {
         fetch.countRepetition(transit);
         if (fetch.isInterrupted() && context.isForgotten(fetch.donor)) {
             fail(fetch, "the donor is no longer a member");
-        } else if (fetch.repetitions >= TransferMeter.KEPT) {
+        } else if (fetch.repetitions >= TransferMeter.kept(context.isEdge())) {
             fail(fetch, "%d requests have brought no chunk".formatted(fetch.repetitions));
         } else if (fetch.ignored >= mostIgnored(fetch)) {
             if (fetch.number != 0 && !fetch.isResumable()) {
-                tolerance = Math.min(2 * tolerance, TransferMeter.KEPT);
+                tolerance = Math.min(2 * tolerance, TransferMeter.kept(context.isEdge()));
             }
             fail(
                     fetch,

@@ -29,6 +29,11 @@ public interface TransferContext {
 
     boolean isForgotten(ReplicaId peer);
 
+    /// Whether this replica is an edge.
+    boolean isEdge();
+
+    boolean isEdge(ReplicaId peer);
+
     /// Whether the log has no room for updates.
     boolean isDiskFull();
 

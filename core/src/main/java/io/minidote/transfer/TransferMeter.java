@@ -14,7 +14,10 @@ final class TransferMeter {
     static final int OUTAGE = 75;
 
     /// Number of intervals without progress after which both sides delete their files.
-    static final int KEPT = 600;
+    private static final int KEPT = 600;
+
+    /// The same if the receiver is an edge: a day.
+    private static final int KEPT_FOR_EDGE = 86_400;
 
     /// A transfer is cheap to repeat if the bytes of fewer messages have arrived, and have taken
     /// fewer intervals. On a thin link, even few bytes are costly.
@@ -97,5 +100,10 @@ final class TransferMeter {
     String summary(Instant now) {
         return "%s in %d s"
                 .formatted(Status.Transfer.size(bytes), Duration.between(began, now).toSeconds());
+    }
+
+    /// The number of intervals for which the files of a transfer are kept without progress.
+    static int kept(boolean isForEdge) {
+        return isForEdge ? KEPT_FOR_EDGE : KEPT;
     }
 }

@@ -96,6 +96,8 @@ final class Cluster {
         /// The stored reports, which each restart finds.
         NavigableMap<ReplicaId, Stability.Report> reports = new TreeMap<>();
 
+        Optional<Instant> timeFloor = Optional.empty();
+
         Replica replica;
         View view = View.EMPTY;
         SavedState saved = SavedState.nothing(layout);
@@ -207,6 +209,7 @@ final class Cluster {
             told = synced;
             var first = new ArrayList<>(atStart);
             first.add(new Input.ReportsFound(reports));
+            timeFloor.map(Input.TimeFloorFound::new).ifPresent(first::add);
             transfers.restart().stream().forEach(first::add);
             step(first.toArray(Input[]::new));
         }
@@ -248,6 +251,7 @@ final class Cluster {
                 switch (action) {
                     case Action.Append(var frame) -> log.add(frame);
                     case Action.StoreReports(var stored) -> reports = stored;
+                    case Action.StoreTimeFloor(var floor) -> timeFloor = Optional.of(floor);
                     case Action.MarkTime(var mark) -> marks.add(mark);
                     case Action.Publish(var newest) -> {
                         view = newest;

@@ -407,7 +407,7 @@ class IdentityCheckTest {
     @Test
     void aLongFirstTurnLeavesTheMembersTimeToConnect() {
         var check = new IdentityCheck();
-        check.begin(List.of(new ReplicaId("b", 1)), PATIENCE, Instant.EPOCH);
+        check.begin(List.of(new ReplicaId("b", 1)), _ -> true, PATIENCE, Instant.EPOCH);
         for (var millis = 3_600; millis < 5_600; millis += 100) {
             check.tick(Instant.ofEpochMilli(millis));
             assertThat(check.isPassed()).as("after %d ms", millis).isFalse();

@@ -11,10 +11,10 @@ public final class CacheBuckets {
 
     /// Lets a node evict the keys of the buckets with a prefix. If `maxmemory-policy` is set, it
     /// applies to these buckets and to the Redis databases. Otherwise only these buckets lose keys,
-    /// the least recently used first.
+    /// the least recently used first. An edge evicts nothing.
     public static void declare(Node node, Bytes prefix) {
         var configuration = node.configuration();
-        if (configuration.isSet(Setting.MAXMEMORY_POLICY)) {
+        if (configuration.isSet(Setting.MAXMEMORY_POLICY) || configuration.isEdge()) {
             var databases = Eviction.databases(configuration.get(Setting.DATABASES));
             node.eviction().cover(databases.or(bucket -> bucket.startsWith(prefix)));
         } else {

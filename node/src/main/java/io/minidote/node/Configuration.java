@@ -142,6 +142,7 @@ public final class Configuration {
         configuration.demandPlace();
         var _ = configuration.shards();
         var _ = configuration.copies();
+        EdgeRules.checkComplete(configuration);
         return configuration;
     }
 
@@ -345,6 +346,7 @@ public final class Configuration {
         } catch (IllegalArgumentException wrong) {
             throw new WrongConfiguration(String.valueOf(wrong.getMessage()));
         }
+        EdgeRules.check(this);
         demandTlsWholeOrNone();
         demandPair(Setting.REDIS_TLS_CERTIFICATE, Setting.REDIS_TLS_KEY);
         demandPair(Setting.REDIS_TLS_KEY, Setting.REDIS_TLS_CERTIFICATE);
@@ -552,6 +554,7 @@ public final class Configuration {
     RuntimeOptions runtime(Eviction eviction) {
         return new RuntimeOptions(
                 get(Setting.NODE_NAME),
+                isEdge(),
                 get(Setting.FOUND),
                 sync(),
                 get(Setting.LOG_SEGMENT_BYTES),

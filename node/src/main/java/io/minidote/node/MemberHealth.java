@@ -84,12 +84,26 @@ final class MemberHealth {
     private List<String> members() {
         return node.loop.status().stream()
                 .flatMap(status ->
-                        status.membership().remaining().stream()
+                        status.membership().countedBy(status.self()).stream()
                                 .filter(member -> !member.equals(status.self()))
                                 .filter(it ->
                                         Capability.FAILOVER.isIn(status.upgrade().acceptedBy(it))))
                 .map(ReplicaId::name)
                 .toList();
+    }
+
+    /// Whether a node is connected that may take the clients of this one: no edge for a hub, and no
+    /// hub for an edge.
+    boolean isAnyConnected() {
+        var membership = node.view().membership();
+        var others =
+                membership.members().stream()
+                        .filter(member -> !membership.counts(node.storage.replica(), member))
+                        .map(ReplicaId::name)
+                        .toList();
+        return node.link.stream()
+                .flatMap(link -> link.status().peers().entrySet().stream())
+                .anyMatch(peer -> peer.getValue().connected() && !others.contains(peer.getKey()));
     }
 
     private boolean isConnected(String member) {

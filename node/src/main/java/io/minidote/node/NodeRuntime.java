@@ -81,6 +81,7 @@ final class NodeRuntime implements AutoCloseable {
             IndexRebuilds indexes,
             boolean getsShardReports)
             throws IOException {
+        EdgeRules.checkComplete(configuration);
         this.configuration = configuration;
         name = configuration.get(Setting.NODE_NAME);
         this.storage = storage;
@@ -102,11 +103,17 @@ final class NodeRuntime implements AutoCloseable {
 
         eviction.policy(
                 EvictionPolicy.of(configuration.get(Setting.MAXMEMORY_POLICY)).orElseThrow());
+        eviction.setEdge(configuration.isEdge());
         eviction.cover(Eviction.databases(configuration.get(Setting.DATABASES)));
         var options = configuration.runtime(eviction);
         memory = options.memory();
         var first = Incarnation.recover(1, storage, options, LOG::info);
-        var refusal = OwnShard.refusal(configuration.shards(), first.replica().recovered());
+        var members = first.replica().recoveredMembers();
+        var refusal =
+                EdgeRules.refusal(configuration, storage.replica(), members)
+                        .or(() ->
+                                OwnShard.refusal(
+                                        configuration.shards(), first.replica().recovered()));
         if (refusal.isPresent()) {
             first.log().close();
             storage.stoppedCleanly();

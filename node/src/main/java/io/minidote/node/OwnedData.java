@@ -31,10 +31,13 @@ final class OwnedData {
 
     /// Decides whether the last replica of this data may continue with its id. If its log may lack
     /// some of its events, it must not: it would use their dots again.
+    ///
+    /// An edge must serve without a hub, which alone could admit a new replica. It can lose no
+    /// event that a peer has heard of, and the identity check finds out whether its data is a copy.
     private static void identify(DataDirectory directory, Configuration configuration)
             throws IOException {
         var why = Optional.<String>empty();
-        if (directory.state() == DataDirectory.State.MOVED) {
+        if (directory.state() == DataDirectory.State.MOVED && !configuration.isEdge()) {
             why = Optional.of("the data directory was copied or moved here");
         } else if (directory.mayHaveLost()) {
             why =
@@ -49,6 +52,6 @@ final class OwnedData {
             directory.renew(Incarnation.nonZero());
             LOG.warn("{} goes on as a new replica, {}: {}", before, directory.replica(), why.get());
         }
-        directory.mayLose(configuration.sync() != SyncMode.ALWAYS);
+        directory.mayLose(configuration.sync() != SyncMode.ALWAYS && !configuration.isEdge());
     }
 }

@@ -4,7 +4,6 @@ import static io.minidote.runtime.NodeLog.LOG;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.link.HeapShortage;
-import io.minidote.link.LinkStatus;
 import io.minidote.node.report.ComparisonReport;
 import io.minidote.node.report.Unready;
 import io.minidote.node.report.Unready.Kind;
@@ -86,7 +85,8 @@ public final class Readiness {
     /// The reasons why this node is not ready; none if it is.
     public List<Unready> reasons() {
         var mayHaveHealthyMember =
-                members.isAnyHealthy() || serving.get() < CHECKS_FOR_ANSWERS && isConnected();
+                members.isAnyHealthy()
+                        || serving.get() < CHECKS_FOR_ANSWERS && members.isAnyConnected();
         return conditions().entrySet().stream()
                 .filter(each -> mayHaveHealthyMember || !each.getKey().needsHealthyMember())
                 .map(each -> new Unready(each.getKey(), each.getValue()))
@@ -186,7 +186,7 @@ public final class Readiness {
         if (members.isAnyWritable()) {
             return writableMember().isPresent() || trouble().isPresent();
         }
-        return diskHangs() && isConnected()
+        return diskHangs() && members.isAnyConnected()
                 || members.isAnyHealthy()
                         && reasons().stream().anyMatch(it -> !it.kind().needsHealthyMember());
     }
@@ -215,12 +215,6 @@ public final class Readiness {
     /// Whether another member has sent Sentinel clients here.
     public boolean hasReferredClients() {
         return members.hasReferredClients();
-    }
-
-    private boolean isConnected() {
-        return node.link.stream()
-                .flatMap(link -> link.status().peers().values().stream())
-                .anyMatch(LinkStatus.Peer::connected);
     }
 
     /// The `host:port` of the Redis port of a healthy member that takes writes: that with the

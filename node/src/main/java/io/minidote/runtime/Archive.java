@@ -126,7 +126,7 @@ public final class Archive {
             BiConsumer<Incarnation, Throwable> failed) {
         this.options = options;
         this.clock = clock;
-        unshared = new UnsharedUpdates(options.node(), VectorClock.EMPTY);
+        unshared = UnsharedUpdates.allOf(options.node(), options.isEdge() && !isInHeap);
         this.failed = failed;
         inHeap = isInHeap ? new HeapFiles(options.memory().guest()) : null;
         retention = isInHeap ? HeapFiles.retention(options.retention()) : options.retention();
@@ -578,7 +578,7 @@ public final class Archive {
     }
 
     void keep(UnsharedUpdates updates) {
-        unshared = updates;
+        unshared = unshared.then(updates);
     }
 
     /// Deletes unneeded snapshots, and the part of the log that all members have, or that has

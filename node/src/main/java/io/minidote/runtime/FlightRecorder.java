@@ -121,6 +121,7 @@ final class FlightRecorder {
                             forget.diskDestroyed() ? "its disk is destroyed" : "");
             case Input.Leave _ -> Entry.of("leave");
             case Input.Rebuild _ -> Entry.of("rebuild");
+            case Input.TimeFloorFound(var floor) -> Entry.of("time floor found", floor);
             case Input.ReportsFound(var reports) -> Entry.of("reports found", reports.size());
             case Input.WantLevelHold() -> Entry.of("want level hold");
             case Input.ChangeLevelHold(_, var holds) -> Entry.of("level hold", holds);

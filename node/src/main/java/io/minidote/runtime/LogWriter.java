@@ -53,6 +53,10 @@ public final class LogWriter {
     private final Supplier<Incarnation> current;
     private final BiConsumer<Incarnation, Throwable> failed;
     private final boolean always;
+    private final AtomicBoolean isSyncWanted = new AtomicBoolean();
+
+    /// Runs after each sync in the background.
+    private volatile Runnable afterSync = () -> {};
 
     private final ScheduledThreadPoolExecutor housekeeping;
 
@@ -395,6 +399,21 @@ public final class LogWriter {
     private void syncNow() {
         var incarnation = current.get();
         runOrFail(incarnation, () -> sync(incarnation));
+        afterSync.run();
+    }
+
+    void afterEachSync(Runnable action) {
+        afterSync = action;
+    }
+
+    /// Syncs the log in the background, without waiting for the next second.
+    void syncSoon() {
+        if (!isSyncWanted.getAndSet(true)) {
+            housekeeping.execute(() -> {
+                isSyncWanted.set(false);
+                syncNow();
+            });
+        }
     }
 
     private void runOrFail(Incarnation incarnation, Archive.DiskWork work) {

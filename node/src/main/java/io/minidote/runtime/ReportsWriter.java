@@ -7,8 +7,10 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Input;
 import io.minidote.storage.Disk;
 import io.minidote.storage.ReportsFile;
+import io.minidote.storage.TimeFloorFile;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -18,8 +20,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Writes the [ReportsFile] in the background, so that no turn waits for its syncs. A failure only
-/// delays stability after the next start, so the node continues.
+/// Writes the [ReportsFile] and the [TimeFloorFile] in the background, so that no turn waits for
+/// their syncs. A start can do without both, so the node continues after a failure.
 ///
 /// Only the thread of the loop calls it.
 final class ReportsWriter {
@@ -30,6 +32,9 @@ final class ReportsWriter {
     /// The reports that wait for the disk. Newer ones replace them.
     private final AtomicReference<@Nullable NavigableMap<ReplicaId, Stability.Report>> waiting =
             new AtomicReference<>();
+
+    private final AtomicReference<@Nullable Instant> waitingFloor = new AtomicReference<>();
+    private final AtomicBoolean hasLostFloor = new AtomicBoolean();
 
     private CompletableFuture<Void> written = CompletableFuture.completedFuture(null);
 
@@ -69,6 +74,38 @@ final class ReportsWriter {
             if (!hasFailed.getAndSet(true)) {
                 LOG.warn(
                         "after a restart, absent members may hold back more memory, because log/reports can't be written: {}",
+                        failed.getMessage());
+            }
+        }
+    }
+
+    /// The same for the time of an edge.
+    static Optional<Input> findTimeFloor(Disk disk) {
+        try {
+            return TimeFloorFile.read(disk).map(Input.TimeFloorFound::new);
+        } catch (IOException unreadable) {
+            LOG.warn("log/time-floor is ignored: {}", unreadable.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    void storeTimeFloor(Disk disk, Instant floor) {
+        if (waitingFloor.getAndSet(floor) == null) {
+            written = written.whenCompleteAsync((_, _) -> writeTimeFloor(disk), threads);
+        }
+    }
+
+    private void writeTimeFloor(Disk disk) {
+        var floor = waitingFloor.getAndSet(null);
+        try {
+            if (floor != null) {
+                TimeFloorFile.write(disk, floor);
+            }
+            hasLostFloor.set(false);
+        } catch (IOException | RuntimeException failed) {
+            if (!hasLostFloor.getAndSet(true)) {
+                LOG.warn(
+                        "the next start may use an old time, because log/time-floor can't be written: {}",
                         failed.getMessage());
             }
         }

@@ -18,6 +18,7 @@ import java.util.function.LongFunction;
 /// The settings of the loop and of the files it writes.
 ///
 /// @param node `node.name`, which the threads carry
+/// @param isEdge `node.role`
 /// @param founds `found`
 /// @param segmentBytes `log.segment.bytes`
 /// @param transactionBytes `limit.transaction`
@@ -38,6 +39,7 @@ import java.util.function.LongFunction;
 /// @param log the options of an operation log, by the salt of its checksums
 public record RuntimeOptions(
         String node,
+        boolean isEdge,
         boolean founds,
         SyncMode sync,
         long segmentBytes,

@@ -2,6 +2,7 @@ package io.minidote.runtime;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
+import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
@@ -17,6 +18,7 @@ import io.minidote.replica.Status;
 import io.minidote.replica.StepLimit;
 import io.minidote.replica.WatchEvent;
 import io.minidote.state.View;
+import io.minidote.storage.SyncMode;
 import io.minidote.storage.UnsharedUpdates;
 import io.minidote.transfer.StateRetries.DiskAttempt;
 import io.minidote.turn.Mail;
@@ -70,6 +72,12 @@ final class Turns {
     final StatusReader statusReader;
     final PeerCapacities capacities;
     final PeerSender sender;
+
+    /// Whether messages wait for the sync of the log, and whether any do now: see [PeerSender].
+    private final boolean holdsMessages;
+
+    private volatile boolean isHolding;
+
     private final MergeRoom mergeRoom = new MergeRoom();
     private final HoldFile holdFile = new HoldFile();
     final MemoryReporter memory;
@@ -115,6 +123,12 @@ final class Turns {
         memory = new MemoryReporter(node);
         capacities = new PeerCapacities(node.link);
         sender = new PeerSender(node.link);
+        holdsMessages = node.options.isEdge() && node.options.sync() != SyncMode.ALWAYS;
+        node.writer.afterEachSync(() -> {
+            if (isHolding) {
+                node.mailbox.nudge();
+            }
+        });
     }
 
     /// For any thread.
@@ -134,6 +148,7 @@ final class Turns {
 
     private void begin(List<Input> more) throws IOException {
         node.archive.begin(node.incarnation(), node.writer.appendedBytes());
+        sender.dropHeld();
         toldPause = 0;
         toldShort = false;
         toldConnecting = List.of();
@@ -148,6 +163,7 @@ final class Turns {
         inputs.add(new Input.Ban(node.options.bans()));
         inputs.add(new Input.Expelled(toldExpelled));
         ReportsWriter.find(node.storage.log()).ifPresent(inputs::add);
+        ReportsWriter.findTimeFloor(node.storage.log()).ifPresent(inputs::add);
         node.failover.perform(new Action.Returning(Optional.empty()), node::tell);
         archived.addFirst(inputs);
         holdFile.find(node.storage).ifPresent(inputs::add);
@@ -213,6 +229,10 @@ final class Turns {
     }
 
     private void take(long room, List<Mail> mails) throws IOException {
+        if (isHolding) {
+            releaseMessages();
+            sender.flush();
+        }
         var began = System.nanoTime();
         var tick = clock.tick();
         var now = tick.now();
@@ -447,10 +467,12 @@ final class Turns {
             case Action.MarkTime(var mark) -> node.writer.mark(mark);
             case Action.StoreReports(var reports) ->
                     node.archive.reports.store(node.storage.log(), reports);
+            case Action.StoreTimeFloor(var floor) ->
+                    node.archive.reports.storeTimeFloor(node.storage.log(), floor);
             case Action.Publish(var newest) -> publish(newest);
             case Action.Send(var peer, var envelope) -> {
                 node.strong.note(envelope);
-                sender.send(peer, envelope);
+                send(peer, envelope);
             }
             case Action.Reply(PendingCall to, var response) -> node.gateway.answer(to, response);
             case Action.Reply(var to, var response) ->
@@ -489,6 +511,24 @@ final class Turns {
         }
     }
 
+    private void send(String peer, Envelope envelope) {
+        if (!holdsMessages) {
+            sender.send(peer, envelope);
+            return;
+        }
+        sender.hold(peer, envelope, node.incarnation().log().appended());
+        releaseMessages();
+        if (isHolding && PeerSender.isAwaited(envelope.message())) {
+            node.writer.syncSoon();
+        }
+    }
+
+    private void releaseMessages() {
+        isHolding = true; // a sync that ends from now on causes another turn
+        sender.release(node.incarnation().log().synced());
+        isHolding = sender.isHolding();
+    }
+
     private void open(Action.OpenState open) throws IOException {
         var status = node.incarnation().replica().status();
         long bytes = status.states().fetching().map(Status.Transfer::total).orElse(0L);
@@ -520,7 +560,8 @@ final class Turns {
         }
         if (newest.membership() != node.gateway.view().membership()) {
             statusReader.membersChanged(node.incarnation().replica().status());
-            node.failover.membersChanged(newest.membership().remaining().size() > 1);
+            node.failover.membersChanged(
+                    newest.membership().countedBy(node.storage.replica()).size() > 1);
         }
         node.gateway.show(newest, node.incarnation().replica().latestChanges());
         openIfReadable();
@@ -644,6 +685,11 @@ final class Turns {
                 node.failover.isDrained()
                         ? deadline
                         : Collections.max(List.of(deadline, node.clock.now().plus(reserve))));
+        if (isHolding) {
+            node.incarnation().log().sync();
+            releaseMessages();
+            sender.flush();
+        }
         // The remaining requests wait for their clocks.
         node.disconnect();
         node.archive.await(Duration.between(node.clock.now(), until));

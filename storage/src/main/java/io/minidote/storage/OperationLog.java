@@ -56,6 +56,7 @@ public final class OperationLog implements Closeable {
     private volatile Optional<IOException> failure = Optional.empty();
     private volatile long appended;
     private volatile long persisted;
+    private volatile long synced;
     private boolean stoppedCleanly = true;
     private volatile boolean closed;
 
@@ -160,6 +161,7 @@ public final class OperationLog implements Closeable {
         }
         FrameGroupWriter.mark(segments.last(), FrameGroup.Kind.OPENED, appended);
         persisted = appended;
+        synced = appended;
         if (fromIndex > appended) {
             adopt(fromIndex, clock);
         }
@@ -193,6 +195,11 @@ public final class OperationLog implements Closeable {
     /// The number of frames that survive a crash, as far as the sync mode promises that.
     public long persisted() {
         return persisted;
+    }
+
+    /// The number of frames that survive a power loss, in any sync mode.
+    public long synced() {
+        return synced;
     }
 
     /// Whether the log was closed properly the last time; true for a new one.
@@ -298,6 +305,7 @@ public final class OperationLog implements Closeable {
                 origins.jumpTo(clock);
                 segments.begin(appended, true);
                 persisted = appends;
+                synced = appends;
             } catch (IOException failed) {
                 throw failing(failed);
             }
@@ -349,6 +357,7 @@ public final class OperationLog implements Closeable {
             last.synced = last.end;
         }
         showPersisted(last, last.end, appended);
+        synced = appended;
     }
 
     /// Makes the spare file that becomes the next segment, unless it exists. That takes as long as
@@ -444,6 +453,7 @@ public final class OperationLog implements Closeable {
         synchronized (writing) {
             segment.synced = Math.max(segment.synced, end);
             showPersisted(segment, end, count);
+            synced = Math.max(synced, count);
         }
     }
 

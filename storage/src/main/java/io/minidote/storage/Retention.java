@@ -13,7 +13,7 @@ import java.util.List;
 /// - Frames that a member lacks are kept for it, but no more than [#bytes] and no longer than
 ///   [#time]. After that it gets the whole state instead.
 /// - [#time] spares the [UnsharedUpdates]. [#bytes] and a full disk don't, because the survivor of
-///   two nodes must keep writing.
+///   two nodes must keep writing. An edge keeps them in any case, and refuses writes instead.
 /// - The history that [#historyBytes] and [#historyTime] ask for is kept in any case, with a
 ///   snapshot before it and some within it.
 ///
@@ -78,8 +78,9 @@ public record Retention(
             }
             var lacking =
                     !stable.covers(stretch.clock)
-                            && fits
-                            && isKeptForMembers(stretch, left, stable, now);
+                            && (fits && isKeptForMembers(stretch, left, stable, now)
+                                    || unshared.arePinned()
+                                            && unshared.areIn(stretch.clock, stable));
             if (lacking || heldBack > 0) {
                 heldBack += stretch.bytes;
             } else {

@@ -1,28 +1,33 @@
 package io.minidote.storage;
 
-import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Status;
 
-/// The updates of a node that no other member has confirmed. If the node is forgotten, its
-/// successor can repeat them only from its log.
+/// The updates of a node that no other hub has confirmed. If the node is forgotten, its successor
+/// can repeat them only from its log.
 ///
 /// @param node the name of the node; its earlier replicas may have written to the same log
-/// @param shared the events that at least one other member has
-public record UnsharedUpdates(String node, VectorClock shared) {
+/// @param shared the events that at least one other hub has
+/// @param arePinned whether they are never pruned, as at an edge. Its absence is no fault, and its
+///   return may need them
+public record UnsharedUpdates(String node, VectorClock shared, boolean arePinned) {
+
+    public UnsharedUpdates(String node, VectorClock shared) {
+        this(node, shared, false);
+    }
 
     public static final UnsharedUpdates NONE = new UnsharedUpdates("", VectorClock.EMPTY);
 
-    /// All updates of a replica's node, as long as no reports are known.
-    public static UnsharedUpdates allOf(ReplicaId self) {
-        return new UnsharedUpdates(self.name(), VectorClock.EMPTY);
+    /// All updates of a node, as long as no reports are known.
+    public static UnsharedUpdates allOf(String node, boolean isEdge) {
+        return new UnsharedUpdates(node, VectorClock.EMPTY, isEdge);
     }
 
     public static UnsharedUpdates of(Status status) {
         var membership = status.membership();
         var shared = status.stable();
         for (var peer : status.peers()) {
-            if (membership.remains(peer.replica())) {
+            if (membership.remains(peer.replica()) && !membership.isEdge(peer.replica())) {
                 shared = shared.join(peer.clock());
             }
         }
@@ -34,6 +39,11 @@ public record UnsharedUpdates(String node, VectorClock shared) {
             }
         }
         return new UnsharedUpdates(status.self().name(), shared);
+    }
+
+    /// These updates after later reports.
+    public UnsharedUpdates then(UnsharedUpdates later) {
+        return new UnsharedUpdates(later.node, later.shared, arePinned);
     }
 
     /// Whether `clock` has any of them that are not `stable`.

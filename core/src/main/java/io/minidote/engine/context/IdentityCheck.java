@@ -5,9 +5,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /// Whether this replica may continue with the id that its data has.
 ///
@@ -32,7 +35,7 @@ public final class IdentityCheck {
     /// A longer pause of this replica counts only this much: it could hear no member meanwhile.
     private static final Duration LONGEST_TICK = Duration.ofSeconds(1);
 
-    private final SortedSet<ReplicaId> awaited = new TreeSet<>();
+    private final Set<ReplicaId> awaited = new TreeSet<>();
 
     /// Maximum time for which a reachable member is waited for.
     private static final Duration COMPARING = Duration.ofSeconds(10);
@@ -61,6 +64,8 @@ public final class IdentityCheck {
     /// they may count the events of a copy.
     private long stableAtStart;
 
+    private Optional<Copy> copy = Optional.empty();
+
     public void stableAtStart(long events) {
         stableAtStart = events;
     }
@@ -70,9 +75,14 @@ public final class IdentityCheck {
     }
 
     /// @param others the other members
+    /// @param isAwaited whether the start waits for one of them. A hub waits for no edge
     /// @param atMost time to wait for them if none is reachable
-    public void begin(Collection<ReplicaId> others, Duration atMost, Instant now) {
-        awaited.addAll(others);
+    public void begin(
+            Collection<ReplicaId> others,
+            Predicate<ReplicaId> isAwaited,
+            Duration atMost,
+            Instant now) {
+        others.stream().filter(isAwaited).forEach(awaited::add);
         others.forEach(this::unreachable);
         met.addAll(others);
         until = now.plus(atMost);
@@ -127,13 +137,34 @@ public final class IdentityCheck {
     }
 
     /// A member has compared: everything that it has of this replica is here.
-    public void passed(ReplicaId member, Instant now) {
-        met.clear();
+    ///
+    /// @param isEdge whether it is an edge, whose knowledge may be as old as a copy
+    public void passed(ReplicaId member, boolean isEdge, Instant now) {
+        if (!isEdge) {
+            met.clear();
+        }
         uncompared.remove(member);
         if (awaited.remove(member)) {
             var soon = now.plus(AFTER_FIRST);
             until = soon.isBefore(until) ? soon : until;
         }
+    }
+
+    /// The proof that the data of an edge is a copy.
+    ///
+    /// @param common the number of own events that it shares with the original
+    public record Copy(String why, long common) {}
+
+    /// A neighbour has shown that this edge runs on a copy. Only a hub could admit its successor.
+    /// So it serves until it has an uplink, and exchanges no updates.
+    void foundCopy(Copy found) {
+        if (copy.filter(known -> known.common() <= found.common()).isEmpty()) {
+            copy = Optional.of(found);
+        }
+    }
+
+    public Optional<Copy> copy() {
+        return copy;
     }
 
     public void nameInUse(boolean isInUse) {

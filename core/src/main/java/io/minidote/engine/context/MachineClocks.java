@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Derives the cluster's time of day from the clocks of the members' machines.
 ///
@@ -25,6 +26,8 @@ import java.util.stream.Stream;
 /// clocks differ have no majority, and both keep the time that they had.
 ///
 /// The rule needs a time to keep. Until a majority has agreed, a replica uses the [#firstTime].
+///
+/// Only the clocks of hubs count. An edge has the [UplinkTime] instead.
 ///
 /// Each clock is kept as its difference to a steady time, which never jumps.
 public final class MachineClocks {
@@ -43,6 +46,9 @@ public final class MachineClocks {
 
     private final Duration maxDrift;
     private final Map<ReplicaId, PeerClock> peers = new TreeMap<>();
+
+    /// Null at a hub.
+    private final @Nullable UplinkTime uplink;
 
     /// The number of members, or 0 before this replica knows any.
     private int members;
@@ -75,7 +81,8 @@ public final class MachineClocks {
     private Duration storedCorrection = Duration.ZERO;
 
     /// @param clock the latest time known, until the first tick
-    MachineClocks(Instant clock, Duration maxDrift) {
+    MachineClocks(Instant clock, Duration maxDrift, boolean isEdge) {
+        uplink = isEdge ? new UplinkTime(maxDrift) : null;
         this.clock = clock;
         this.maxDrift = maxDrift;
         ahead = own();
@@ -121,8 +128,30 @@ public final class MachineClocks {
         }
     }
 
-    /// Handles a peer's report of its clock.
+    /// Gives an edge the [#floor] that its node has stored.
+    void floorFound(Instant floor) {
+        if (uplink != null) {
+            uplink.recovered(Duration.between(steadyTime, floor));
+            vote();
+        }
+    }
+
+    /// The earliest time at the next start of an edge; empty before its first uplink, and at a hub.
+    public Optional<Instant> floor() {
+        return uplink == null ? Optional.empty() : uplink.floor().map(steadyTime::plus);
+    }
+
+    /// Handles a hub's report of its clock.
     public void heard(ReplicaId from, PeerMessage.TimeOfDay theirs) {
+        if (uplink != null) {
+            // The clock of a hub without a majority may be as wrong as this one.
+            var time = theirs.agreed().orElse(theirs.clock());
+            if (theirs.agreed().isPresent() || uplink.floor().isEmpty()) {
+                uplink.heard(Duration.between(steadyTime, time), ahead, steadyTime);
+                vote();
+            }
+            return;
+        }
         var reported = Duration.between(steadyTime, theirs.clock());
         var agreed = theirs.agreed().map(time -> Duration.between(steadyTime, time));
         peers.computeIfAbsent(from, _ -> new PeerClock(reported, maxDrift))
@@ -141,6 +170,11 @@ public final class MachineClocks {
         hasJumped |= hasVoted && own().minus(voted).compareTo(maxDrift) > 0;
         hasVoted = true;
         voted = own();
+        var time = uplink == null ? timeOfMajority() : uplink.time(voted, storedCorrection);
+        ahead = isFar(time.minus(voted)) ? time : voted;
+    }
+
+    private Duration timeOfMajority() {
         var time = hasAgreed ? ahead : firstTime();
         var majority = members / 2 + 1;
         // A delay makes a clock look earlier, so an unconfirmed one still shows that a time has
@@ -156,7 +190,7 @@ public final class MachineClocks {
                 hasAgreed |= atMost.minus(atLeast).compareTo(maxDrift) <= 0;
             }
         }
-        ahead = isFar(time.minus(voted)) ? time : voted;
+        return time;
     }
 
     /// This machine's clock and those of some peers, the earliest first.
@@ -225,7 +259,9 @@ public final class MachineClocks {
 
     /// Whether the time comes from a majority, directly or through a peer.
     public boolean isAgreed() {
-        return hasAgreed || peers.values().stream().anyMatch(peer -> peer.agreed().isPresent());
+        return hasAgreed
+                || uplink != null && uplink.follows()
+                || peers.values().stream().anyMatch(peer -> peer.agreed().isPresent());
     }
 
     /// Whether the time has followed a jump ahead that no majority has confirmed.

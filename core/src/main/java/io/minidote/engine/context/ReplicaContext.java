@@ -51,6 +51,7 @@ import io.minidote.watch.ChangedObjects;
 import io.minidote.watch.KeyChangeFeed;
 import io.minidote.watch.Watches;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -148,6 +149,7 @@ public final class ReplicaContext {
         joinDecision =
                 new JoinDecision(
                         self,
+                        settings.role(),
                         settings.seeds(),
                         settings.startedOver(),
                         settings.peers(),
@@ -269,6 +271,44 @@ public final class ReplicaContext {
         var alike = heard.headSet(self).stream().filter(it -> membership.counts(self, it)).count();
         var waitsForHubs = settings.isEdge() && !heard.stream().allMatch(membership::isEdge);
         return (int) alike + (waitsForHubs ? membership.hubs().size() : 0);
+    }
+
+    /// The hubs among them.
+    public SortedSet<ReplicaId> heardHubs() {
+        return removalDecision.heardHubs(membership());
+    }
+
+    /// See [Membership#counts].
+    public boolean counts(ReplicaId member) {
+        return membership().counts(self, member);
+    }
+
+    /// The remaining members that this replica [#counts], including itself.
+    public SortedSet<ReplicaId> countedMembers() {
+        return membership().countedBy(self);
+    }
+
+    /// The hub that this edge is connected to. It is empty at a hub.
+    public Optional<ReplicaId> uplink() {
+        return settings.isEdge()
+                ? membership().hubs().stream().filter(antiEntropy().routes()::reaches).findFirst()
+                : Optional.empty();
+    }
+
+    /// The events that are stable if only the hubs count.
+    public VectorClock stableAmongHubs() {
+        var membership = membership();
+        if (!membership.hasEdges() || settings.isEdge()) {
+            return stability.stable();
+        }
+        var floors =
+                membership.members().stream()
+                        .filter(member -> !membership.isEdge(member))
+                        .map(stability::counted)
+                        .toList();
+        return floors.isEmpty()
+                ? stability.stable()
+                : stability.stable().join(VectorClock.meet(floors));
     }
 
     public View published() {
@@ -419,7 +459,7 @@ public final class ReplicaContext {
 
     /// Whether no data is sent to a peer yet, because this replica may be a copy.
     private boolean withholdsFrom(ReplicaId peer) {
-        return compares(peer) && !identityCheck.isExempt(peer);
+        return compares(peer) && !identityCheck.isExempt(peer) || identityCheck.copy().isPresent();
     }
 
     /// This replica's own runs.
@@ -450,9 +490,25 @@ public final class ReplicaContext {
     public void meet(ReplicaId peer, VectorClock clock) {
         var known = clock.get(self);
         if (known > delivered().get(self) && !compares(peer)) {
-            lifecycle.renew(
+            endCopy(
                     "%s knows %s:%d, but here only %d are known"
-                            .formatted(peer, self, known, delivered().get(self)));
+                            .formatted(peer, self, known, delivered().get(self)),
+                    OptionalLong.empty());
+        }
+    }
+
+    /// Ends this replica, because its data is a copy. An edge without an uplink does so later.
+    ///
+    /// @param common present after a fork: the number of own events that the original has, too
+    public void endCopy(String why, OptionalLong common) {
+        if (identityCheck.copy().isPresent()
+                || settings.isEdge() && lifecycle.isComplete() && heardHubs().isEmpty()) {
+            identityCheck.foundCopy(
+                    new IdentityCheck.Copy(why, common.orElse(delivered().get(self))));
+        } else if (common.isPresent()) {
+            lifecycle.startOver(why, common);
+        } else {
+            lifecycle.renew(why);
         }
     }
 
@@ -528,6 +584,16 @@ public final class ReplicaContext {
         @Override
         public boolean isForgotten(ReplicaId peer) {
             return membership().isForgotten(peer);
+        }
+
+        @Override
+        public boolean isEdge() {
+            return settings.isEdge();
+        }
+
+        @Override
+        public boolean isEdge(ReplicaId peer) {
+            return membership().isEdge(peer);
         }
 
         @Override

@@ -214,7 +214,12 @@ public final class ReplicaLifecycle {
 
     /// Whether a leave keeps this replica from accepting the updates of peers. After its
     /// announcement, no member would get them from it.
+    ///
+    /// The updates of peers may also depend on events that the [copy][IdentityCheck#copy] lacks.
     public boolean refusesPeers() {
+        if (context.identityCheck.copy().isPresent()) {
+            return true;
+        }
         return leave.isPresent()
                 ? hasAnnouncedLeave() || !leavesInTurn()
                 : hasEnded && context.membership().ended().contains(context.self);

@@ -11,6 +11,7 @@ import io.minidote.replica.Settings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /// The times of a replica, as of the latest tick. Each has one purpose:
 ///
@@ -46,6 +47,8 @@ public final class ReplicaTime {
     /// later, if the clock was wrong then.
     private HybridTime lastOwn;
 
+    private @Nullable Instant foundFloor;
+
     /// The members whose clocks are compared.
     private Membership compared = Membership.NONE;
 
@@ -55,7 +58,7 @@ public final class ReplicaTime {
         lastOwn = last;
         this.settings = settings;
         hybrid = new HybridClock(last, settings.maxDrift());
-        machines = new MachineClocks(last.instant(), settings.maxDrift());
+        machines = new MachineClocks(last.instant(), settings.maxDrift(), settings.isEdge());
     }
 
     /// A transaction has been replayed.
@@ -88,9 +91,18 @@ public final class ReplicaTime {
             compare(state.membership());
         }
         machines.tick(tick.clock(), withSleep);
+        if (foundFloor != null) {
+            machines.floorFound(foundFloor);
+            foundFloor = null;
+        }
         hybrid.tick(ofDay());
         hybrid.follow(replayed, ofDay());
         replayed = HybridTime.ZERO;
+    }
+
+    /// The next tick applies the stored floor, before an old date could set the hybrid time back.
+    public void floorFound(Instant floor) {
+        foundFloor = floor;
     }
 
     /// A time that has passed, by the recovered data or by the first data of a new replica. A
@@ -107,7 +119,7 @@ public final class ReplicaTime {
     private void compare(Membership membership) {
         compared = membership;
         var nodes = new TreeSet<String>();
-        compared.remaining().forEach(member -> nodes.add(member.name()));
+        compared.hubs().forEach(member -> nodes.add(member.name()));
         nodes.add(node);
         machines.members(compared.members().isEmpty() ? 0 : nodes.size(), compared::remains);
     }

@@ -24,6 +24,7 @@ public final class RightsDemand {
 
     private static final class Want {
         private long n;
+        private boolean isForEdge;
         private Instant until = Instant.EPOCH;
         private final Map<ReplicaId, Asked> asked = new HashMap<>(); // never iterated
     }
@@ -58,9 +59,23 @@ public final class RightsDemand {
         if (wants.size() < MOST || wants.containsKey(counter)) {
             var want = wants.computeIfAbsent(counter, _ -> new Want());
             want.n = n;
+            want.isForEdge = false;
             want.until = now.plus(kept);
             news.add(counter);
         }
+    }
+
+    /// Adds the demand of an edge at its uplink, unless clients here have one.
+    public void addForEdge(Location counter, long n, Instant now) {
+        if (ofClients(counter) == 0) {
+            add(counter, n, now);
+            find(counter).ifPresent(want -> want.isForEdge = true);
+        }
+    }
+
+    /// The number of rights that the clients of this replica need.
+    public long ofClients(Location counter) {
+        return find(counter).filter(want -> !want.isForEdge).map(want -> want.n).orElse(0L);
     }
 
     /// A client has got the rights it wanted.

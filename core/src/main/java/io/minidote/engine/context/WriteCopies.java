@@ -200,7 +200,7 @@ public final class WriteCopies {
     private Count count(Predicate<ReplicaId> counts) {
         var members = 1;
         var otherSites = new TreeSet<String>();
-        for (var member : context.membership().remaining()) {
+        for (var member : context.countedMembers()) {
             if (!member.equals(context.self) && counts.test(member)) {
                 members++;
                 var site = context.state.upgrade().sites().of(member);

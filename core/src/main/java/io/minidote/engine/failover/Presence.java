@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The other members that are connected, that answer, and that are ready for clients.
+/// The other members that are connected, that answer, and that are ready for clients. A hub counts
+/// only hubs, and an edge its own site.
 final class Presence {
     /// A member that has sent nothing for this number of greetings does not answer.
     private static final int SILENT_AFTER = 3;
@@ -112,7 +113,7 @@ final class Presence {
     }
 
     List<ReplicaId> others() {
-        return context.membership().remaining().stream()
+        return context.countedMembers().stream()
                 .filter(member -> !member.name().equals(context.self.name()))
                 .toList();
     }

@@ -181,7 +181,7 @@ public final class QuietLinks {
             shared = Math.max(shared, context.stability.reportOf(hub).clock().get(context.self));
         }
         return new EdgeStatus(
-                hubs.stream().filter(context.antiEntropy().routes()::reaches).findFirst(),
+                context.uplink(),
                 hubs.stream()
                         .flatMap(hub -> contactAgo(hub).stream())
                         .min(Comparator.naturalOrder()),

@@ -460,6 +460,7 @@ final class DoorNode implements ReplicaAccess {
                 case Action.Propose propose -> replicas.propose(propose);
                 case Action.KeepLog _,
                         Action.StoreReports _,
+                        Action.StoreTimeFloor _,
                         Action.DropDraft _,
                         Action.MarkTime _,
                         Action.KeepState _,

@@ -21,6 +21,7 @@ import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import io.minidote.replica.Input.FetchFailed.Cause;
 import io.minidote.replica.MergePlan;
+import io.minidote.replica.Settings;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.workload.Stock;
@@ -98,13 +99,13 @@ final class NodeDisk {
     /// @param heads the latest event of each replica in the log
     NodeDisk(
             SimulatedNode node,
-            Release release,
+            Settings settings,
             OperationLog log,
             Snapshots snapshots,
             Map<ReplicaId, Head> heads,
             Consumer<Input> tell) {
         this.node = node;
-        this.release = release;
+        release = settings.release();
         this.log = log;
         this.snapshots = snapshots;
         draft = new SnapshotDraft(snapshots, DRAFT_HEADER);
@@ -112,7 +113,7 @@ final class NodeDisk {
         this.tell = tell;
         self = node.self();
         run = node.run();
-        unshared = UnsharedUpdates.allOf(self);
+        unshared = UnsharedUpdates.allOf(self.name(), settings.isEdge());
         synced = log.persisted();
         durable = log.clock();
         appendedAtStart = log.appended();
@@ -227,7 +228,7 @@ final class NodeDisk {
     }
 
     void keep(UnsharedUpdates updates) {
-        unshared = updates;
+        unshared = unshared.then(updates);
     }
 
     private void prune(VectorClock stable) throws IOException {

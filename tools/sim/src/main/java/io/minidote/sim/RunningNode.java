@@ -30,6 +30,7 @@ import io.minidote.storage.ReportsFile;
 import io.minidote.storage.Snapshots;
 import io.minidote.storage.StateFiles;
 import io.minidote.storage.SyncMode;
+import io.minidote.storage.TimeFloorFile;
 import io.minidote.storage.UnsharedUpdates;
 import io.minidote.turn.PendingCall;
 import java.io.IOException;
@@ -150,7 +151,7 @@ final class RunningNode {
         run = node.run();
         network = node.network();
         chance = node.chance();
-        disk = new NodeDisk(node, settings.release(), log, snapshots, heads, this::take);
+        disk = new NodeDisk(node, settings, log, snapshots, heads, this::take);
         lanes = new TransferLanes(node, this, new Chance(settings.freshCluster()).split());
         transfers = new StateFiles(snapshots, self, CHUNK_BYTES, lanes);
         revisits = new Revisits(run, self, folder, log, snapshots);
@@ -261,6 +262,11 @@ final class RunningNode {
                                     node.run(), maker, Feature.BUSY_WRITER.chance(freshCluster)));
         }
         ReportsFile.read(disk).map(Input.ReportsFound::new).ifPresent(life.inbox::add);
+        if (settings.isEdge()) {
+            TimeFloorFile.read(disk)
+                    .map(Input.TimeFloorFound::new)
+                    .ifPresent(node.process::addUrgent);
+        }
         life.transfers.find().ifPresent(life.inbox::add);
         if (node.run().setup.engine() != Groups.Engine.NONE) {
             life.group = Optional.of(new NodeGroup(node, life, maker, disk, freshCluster));
@@ -528,6 +534,7 @@ final class RunningNode {
         switch (action) {
             case Action.Append append -> Invariant.check(false, "%s belongs into a group", append);
             case Action.StoreReports(var reports) -> store(reports);
+            case Action.StoreTimeFloor(var floor) -> store(floor);
             case Action.MarkTime(var mark) -> revisits.mark(mark);
             case Action.Publish(var view) -> {
                 trace("publishes", view.clock(), view.clock().hashCode());
@@ -609,6 +616,14 @@ final class RunningNode {
             ReportsFile.write(folder, reports);
         } catch (DiskFull _) {
             // Later reports cover these.
+        }
+    }
+
+    private void store(Instant floor) throws IOException {
+        try {
+            TimeFloorFile.write(folder, floor);
+        } catch (DiskFull _) {
+            // The earlier floor stays.
         }
     }
 

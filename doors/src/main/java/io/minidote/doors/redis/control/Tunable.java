@@ -39,11 +39,7 @@ public record Tunable(
             List.of(
                     new Tunable(
                             "maxmemory-policy",
-                            (_, text) ->
-                                    unless(
-                                            EvictionPolicy.of(text).isPresent(),
-                                            "argument(s) must be one of the following: "
-                                                    + String.join(", ", EvictionPolicy.names())),
+                            Tunable::wrongPolicy,
                             door -> door.eviction().policy().toString(),
                             (door, text) ->
                                     door.eviction().policy(EvictionPolicy.of(text).orElseThrow())),
@@ -121,6 +117,15 @@ public record Tunable(
                                             "Invalid event class character. Use 'Ag$lshzxeKEtmdn'."),
                             door -> door.keyEvents().wanted(),
                             (door, letters) -> door.keyEvents().want(letters)));
+
+    private static Optional<String> wrongPolicy(DoorContext door, String text) {
+        var policy = EvictionPolicy.of(text);
+        return policy.isPresent()
+                ? door.eviction().refusal(policy.get())
+                : Optional.of(
+                        "argument(s) must be one of the following: "
+                                + String.join(", ", EvictionPolicy.names()));
+    }
 
     static List<String> names() {
         return ALL.stream().map(Tunable::name).sorted().toList();

@@ -216,6 +216,7 @@ public final class Measurement {
                 case Action.Draft(var slice, _, _) -> take(new Input.Drafted(slice));
                 case Action.KeepLog _,
                         Action.StoreReports _,
+                        Action.StoreTimeFloor _,
                         Action.DropDraft _,
                         Action.MarkTime _,
                         Action.KeepState _,
