@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// tests.
 ///
 /// While cut, what is sent to that peer and what comes from it is lost, as in a network that drops
-/// packets: sending looks as if it went well. One side is enough to cut both directions.
+/// packets: sending looks as if it went well. One side is enough to cut both directions. An edge
+/// whose uplink is cut moves to another hub.
 public final class CuttableLink implements Link {
 
     private final Link link;
@@ -136,7 +137,12 @@ public final class CuttableLink implements Link {
                 status.unknownPeer(),
                 status.strangers(),
                 status.refusals(),
-                status.unreachable());
+                status.unreachable(),
+                status.uplink()
+                        .map(it ->
+                                new UplinkStatus(
+                                        it.hub().filter(hub -> !cut.contains(hub)),
+                                        it.sinceContact())));
     }
 
     @Override
@@ -146,10 +152,16 @@ public final class CuttableLink implements Link {
 
     private void requirePeer(String peer) {
         var peers = link.status().peers();
-        if (!peers.containsKey(peer)) {
+        if (!peers.containsKey(peer) && !cut.contains(peer) && !isAbsentMember(peer)) {
             throw new IllegalArgumentException(
                     "%s is not a peer; the peers are %s".formatted(peer, peers.keySet()));
         }
+    }
+
+    /// An edge and a hub know each other as peers only after a call.
+    private synchronized boolean isAbsentMember(String peer) {
+        var standing = receiver == null ? Standing.NONE : receiver.standing();
+        return !standing.edges().isEmpty() && standing.members().contains(peer);
     }
 
     private final class Cutting implements Receiver {
@@ -213,7 +225,8 @@ public final class CuttableLink implements Link {
 
         @Override
         public Standing standing() {
-            return mine.standing();
+            var cuts = cut;
+            return cuts.isEmpty() ? mine.standing() : mine.standing().withCuts(cuts);
         }
 
         @Override

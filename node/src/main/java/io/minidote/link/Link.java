@@ -23,8 +23,9 @@ public interface Link extends AutoCloseable {
     /// Hands a message over for `peer` and never blocks. False when it was not taken: there is no
     /// such peer, the link is not running, or the peer's queue has no room. That is counted.
     ///
-    /// Taken does not mean received. Messages wait in the queue while a peer cannot be reached. A
-    /// link may ignore the priority.
+    /// Taken does not mean received. Messages wait in the queue while a peer cannot be reached.
+    /// Between an edge and a hub they are taken only while the two are connected, and else not
+    /// counted. A link may ignore the priority.
     ///
     /// @throws IllegalArgumentException when the message is larger than [LinkOptions#maxMessage]
     boolean send(String peer, Bytes message, Priority priority);
@@ -48,6 +49,7 @@ public interface Link extends AutoCloseable {
     }
 
     /// Whether the machine of a peer has refused the latest connection: no process listens there.
+    /// At an edge it is also true of all other hubs while one is the uplink.
     default boolean isDown(String peer) {
         return false;
     }

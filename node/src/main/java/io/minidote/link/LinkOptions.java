@@ -2,6 +2,7 @@ package io.minidote.link;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Durations;
+import io.minidote.broadcast.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.TreeSet;
 ///   message is neither sent nor received
 /// @param queueBytes what may wait for one peer
 /// @param tls what it needs to speak TLS with its peers, as all of them do or none
+/// @param role of this node
 public record LinkOptions(
         PeerAddress self,
         Place advertise,
@@ -31,7 +33,9 @@ public record LinkOptions(
         int maxMessage,
         long queueBytes,
         Pace pace,
-        Optional<TlsFiles> tls) {
+        Optional<TlsFiles> tls,
+        Role role,
+        EdgePace edgePace) {
 
     /// @param beat how often a peer hears from us when there is nothing else to say
     /// @param silence how long a peer may be silent before it counts as disconnected
@@ -73,7 +77,9 @@ public record LinkOptions(
         var names = new TreeSet<String>();
         var places = new TreeSet<String>();
         names.add(self.name());
-        places.add(self.place().toString());
+        if (listens(role)) {
+            places.add(self.place().toString());
+        }
         for (var peer : peers) {
             require(
                     names.add(peer.name()),
@@ -105,6 +111,11 @@ public record LinkOptions(
     /// With the usual limits: 256 peers, messages of 16 MiB, 32 MiB waiting for a peer, a beat
     /// every 500 ms, a peer gone after 3 s of silence and forgotten after ten minutes.
     public static LinkOptions of(PeerAddress self, List<PeerAddress> peers) {
+        return of(self, Role.HUB, peers);
+    }
+
+    /// The same for a node of any role.
+    public static LinkOptions of(PeerAddress self, Role role, List<PeerAddress> peers) {
         return new LinkOptions(
                 self,
                 self.place(),
@@ -115,7 +126,18 @@ public record LinkOptions(
                 DEFAULT_MAX_MESSAGE,
                 DEFAULT_QUEUE_BYTES,
                 new Pace(Duration.ofMillis(600), Duration.ofSeconds(3), Duration.ofMinutes(10)),
-                Optional.empty());
+                Optional.empty(),
+                role,
+                EdgePace.USUAL);
+    }
+
+    /// No node calls an edge without a site, so that opens no port.
+    public static boolean listens(Role role) {
+        return !role.isEdge() || !role.site().isEmpty();
+    }
+
+    public PeerRelation relation(Role other) {
+        return PeerRelation.of(role, other);
     }
 
     public LinkOptions advertising(Place place) {
@@ -135,13 +157,41 @@ public record LinkOptions(
     /// @param queue the bytes that may wait for one peer
     public LinkOptions limited(int most, int message, long queue) {
         return new LinkOptions(
-                self, advertise, peers, join, learnt, most, message, queue, pace, tls);
+                self, advertise, peers, join, learnt, most, message, queue, pace, tls, role,
+                edgePace);
     }
 
     public LinkOptions paced(Duration beat, Duration silence, Duration forgetAfter) {
         var next = new Pace(beat, silence, forgetAfter);
         return new LinkOptions(
-                self, advertise, peers, join, learnt, maxPeers, maxMessage, queueBytes, next, tls);
+                self,
+                advertise,
+                peers,
+                join,
+                learnt,
+                maxPeers,
+                maxMessage,
+                queueBytes,
+                next,
+                tls,
+                role,
+                edgePace);
+    }
+
+    public LinkOptions paced(EdgePace next) {
+        return new LinkOptions(
+                self,
+                advertise,
+                peers,
+                join,
+                learnt,
+                maxPeers,
+                maxMessage,
+                queueBytes,
+                pace,
+                tls,
+                role,
+                next);
     }
 
     public LinkOptions secured(TlsFiles files) {
@@ -151,7 +201,18 @@ public record LinkOptions(
     private LinkOptions with(
             Place advertise, List<Place> join, List<PeerAddress> learnt, Optional<TlsFiles> tls) {
         return new LinkOptions(
-                self, advertise, peers, join, learnt, maxPeers, maxMessage, queueBytes, pace, tls);
+                self,
+                advertise,
+                peers,
+                join,
+                learnt,
+                maxPeers,
+                maxMessage,
+                queueBytes,
+                pace,
+                tls,
+                role,
+                edgePace);
     }
 
     /// @throws IllegalArgumentException when the message is larger than [#maxMessage]

@@ -1,7 +1,9 @@
 package io.minidote.link;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -12,12 +14,24 @@ import java.util.TreeMap;
 /// @param strangers connections that were refused, because what came over them was not ours
 /// @param refusals the places that last refused this node, or that this node refuses, and why
 /// @param unreachable the addresses at which connections between this node and its peers fail
+/// @param uplink present at an edge
 public record LinkStatus(
         SortedMap<String, Peer> peers,
         long unknownPeer,
         long strangers,
         SortedMap<String, String> refusals,
-        List<Unreachable> unreachable) {
+        List<Unreachable> unreachable,
+        Optional<UplinkStatus> uplink) {
+
+    /// Of a hub.
+    public LinkStatus(
+            SortedMap<String, Peer> peers,
+            long unknownPeer,
+            long strangers,
+            SortedMap<String, String> refusals,
+            List<Unreachable> unreachable) {
+        this(peers, unknownPeer, strangers, refusals, unreachable, Optional.empty());
+    }
 
     public LinkStatus {
         peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
@@ -31,6 +45,7 @@ public record LinkStatus(
     /// @param received messages
     /// @param sentBytes of those messages, without what TLS and TCP add
     /// @param dropped messages that were not taken, or were in hand when a connection broke
+    /// @param silence the age of its last frame; empty if it was never connected
     public record Peer(
             boolean connected,
             long queuedBytes,
@@ -39,11 +54,20 @@ public record LinkStatus(
             long dropped,
             long sentBytes,
             long receivedBytes,
-            LineStatus line) {
+            LineStatus line,
+            Optional<Duration> silence) {
 
         Peer disconnected() {
             return new Peer(
-                    false, queuedBytes, sent, received, dropped, sentBytes, receivedBytes, line);
+                    false,
+                    queuedBytes,
+                    sent,
+                    received,
+                    dropped,
+                    sentBytes,
+                    receivedBytes,
+                    line,
+                    silence);
         }
     }
 }

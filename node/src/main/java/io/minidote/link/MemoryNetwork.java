@@ -1,9 +1,13 @@
 package io.minidote.link;
 
 import io.minidote.base.Bytes;
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -16,11 +20,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Each pair of nodes has its own queue and thread each way, so messages arrive later and on
 /// another thread, as they do over TCP. Names identify nodes; hosts and ports matter only when a
-/// node of unknown name is looked for.
+/// node of unknown name is looked for. An edge is connected to one hub, and to the edges of its
+/// site.
 public final class MemoryNetwork {
 
     private static final int BATCH = 64 << 10;
     private static final long WAIT_NANOS = 1_000_000_000L;
+
+    /// An edge checks its uplink at this interval.
+    private static final Duration UPLINK_CHECK = Duration.ofMillis(50);
 
     /// The links that run now, by the name of their node. Guarded by this network's lock, which is
     /// also held while hints are told, so that they come in order.
@@ -31,19 +39,28 @@ public final class MemoryNetwork {
         return new MemoryLink(options);
     }
 
-    /// Connects a new link with all nodes that it finds or that find it, and with the peers of
-    /// those.
+    /// Connects a link with all nodes that it finds or that find it, and with the peers of those.
+    /// An edge only learns of the hubs.
     private void introduce(MemoryLink fresh) {
         var met = new TreeSet<String>();
         var toMeet = new ArrayDeque<MemoryLink>();
         running.values().stream()
-                .filter(other -> other != fresh && (fresh.finds(other) || other.finds(fresh)))
+                .filter(other -> fresh.finds(other) || fresh.isDirect(other) && other.finds(fresh))
                 .forEach(toMeet::add);
         while (!toMeet.isEmpty()) {
             var other = toMeet.remove();
-            if (other != fresh && met.add(other.self) && fresh.learn(other) && other.learn(fresh)) {
-                fresh.hint(other.self, true);
-                other.hint(fresh.self, true);
+            if (other != fresh
+                    && met.add(other.self)
+                    && fresh.mayCall(other)
+                    && fresh.learn(other)) {
+                var isDirect = fresh.isDirect(other);
+                if (isDirect && !other.learn(fresh)) {
+                    continue;
+                }
+                if (isDirect) {
+                    fresh.hint(other.self, true);
+                    other.hint(fresh.self, true);
+                }
                 other.wires.values().stream()
                         .map(Wire::otherEnd)
                         .flatMap(Stream::ofNullable)
@@ -70,6 +87,14 @@ public final class MemoryNetwork {
 
         private boolean closed;
 
+        /// The peers whose last hint was `connected`. Changed under the network's lock.
+        private final Set<String> connected = ConcurrentHashMap.newKeySet();
+
+        /// Of an edge: its hub, and the [System#nanoTime] at which it last had one.
+        private volatile @Nullable MemoryLink uplink;
+
+        private volatile Optional<Long> contactAt = Optional.empty();
+
         MemoryLink(LinkOptions options) {
             this.options = options;
             this.self = options.self().name();
@@ -88,6 +113,74 @@ public final class MemoryNetwork {
             return new PeerAddress(self, options.advertise());
         }
 
+        private boolean isEdge() {
+            return options.role().isEdge();
+        }
+
+        private boolean isDirect(MemoryLink other) {
+            return options.relation(other.options.role()) == PeerRelation.DIRECT;
+        }
+
+        private boolean mayCall(MemoryLink other) {
+            return isDirect(other) || isEdge() && !other.isEdge();
+        }
+
+        private boolean allowsUplink(MemoryLink other) {
+            var mine = receiver;
+            return mine != null && mine.standing().allowsUplink(other.self);
+        }
+
+        /// Keeps an edge connected to a hub that serves it.
+        private void keepUplink() {
+            try {
+                while (receiver != null) {
+                    synchronized (MemoryNetwork.this) {
+                        checkUplink();
+                    }
+                    Thread.sleep(UPLINK_CHECK);
+                }
+            } catch (InterruptedException stop) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        private void checkUplink() {
+            var hub = uplink;
+            if (hub != null && allowsUplink(hub) && hub.allowsUplink(this)) {
+                contactAt = Optional.of(System.nanoTime());
+                return;
+            }
+            if (hub != null) {
+                uplink = null;
+                disconnect(hub);
+                hub.disconnect(this);
+            }
+            running.values().stream()
+                    .filter(other -> !other.isEdge() && finds(other))
+                    .filter(other -> allowsUplink(other) && other.allowsUplink(this))
+                    .min(Comparator.comparing(other -> other.self))
+                    .filter(other -> learn(other) && other.learn(this))
+                    .ifPresent(this::connect);
+        }
+
+        private void connect(MemoryLink hub) {
+            uplink = hub;
+            contactAt = Optional.of(System.nanoTime());
+            hint(hub.self, true);
+            hub.hint(self, true);
+            introduce(this);
+            MemoryNetwork.this.notifyAll();
+        }
+
+        /// The end of an uplink loses the messages that wait.
+        private void disconnect(MemoryLink other) {
+            var wire = wires.get(other.self);
+            if (wire != null && running.getOrDefault(other.self, other) == other) {
+                wire.lost.addAndGet(wire.sendQueue.clear());
+                hint(other.self, false);
+            }
+        }
+
         /// Gets to know another link that runs. False if it has no room for it.
         private boolean learn(MemoryLink other) {
             var wire = wires.get(other.self);
@@ -96,7 +189,9 @@ public final class MemoryNetwork {
                 wires.put(other.self, wire);
                 Thread.ofVirtual().name(wire.toString()).start(HeapShortage.outlasting(wire));
             }
-            if (wire != null && !other.address().equals(learnt.put(other.self, other.address()))) {
+            if (wire != null
+                    && mayCall(other)
+                    && !other.address().equals(learnt.put(other.self, other.address()))) {
                 var mine = receiver;
                 if (mine != null) {
                     mine.learnt(List.copyOf(learnt.values()));
@@ -133,6 +228,11 @@ public final class MemoryNetwork {
                                         .start(HeapShortage.outlasting(wire)));
                 introduce(this);
                 MemoryNetwork.this.notifyAll();
+                if (isEdge()) {
+                    Thread.ofVirtual()
+                            .name("uplink-" + self)
+                            .start(HeapShortage.outlasting(this::keepUplink));
+                }
             }
         }
 
@@ -140,6 +240,9 @@ public final class MemoryNetwork {
         public boolean send(String to, Bytes message, Priority priority) {
             options.checkLength(to, message);
             var wire = wires.get(to);
+            if (!connected.contains(to) && isAcrossUplink(to)) {
+                return false;
+            }
             if (wire == null) {
                 unknownPeer.incrementAndGet();
                 return false;
@@ -151,11 +254,28 @@ public final class MemoryNetwork {
             return wire.sendQueue.offer(message);
         }
 
+        private boolean isAcrossUplink(String peer) {
+            var other = running.get(peer);
+            if (other != null) {
+                return !isDirect(other);
+            }
+            var mine = receiver;
+            return isEdge() || mine != null && mine.standing().edges().containsKey(peer);
+        }
+
         @Override
         public LinkStatus status() {
             var status = new TreeMap<String, LinkStatus.Peer>();
             wires.forEach((peer, wire) -> status.put(peer, wire.status()));
-            return new LinkStatus(status, unknownPeer.get(), 0, new TreeMap<>(), List.of());
+            var hub = Optional.ofNullable(uplink).map(it -> it.self).filter(connected::contains);
+            var since = contactAt.map(at -> Duration.ofNanos(System.nanoTime() - at));
+            return new LinkStatus(
+                    status,
+                    unknownPeer.get(),
+                    0,
+                    new TreeMap<>(),
+                    List.of(),
+                    Optional.of(new UplinkStatus(hub, since)).filter(_ -> isEdge()));
         }
 
         @Override
@@ -175,12 +295,12 @@ public final class MemoryNetwork {
         }
 
         /// Guarded by the network, so that hints come in order.
-        private void hint(String peer, boolean connected) {
+        private void hint(String peer, boolean isUp) {
             var mine = receiver;
-            if (mine == null) {
+            if (mine == null || !(isUp ? connected.add(peer) : connected.remove(peer))) {
                 return;
             }
-            if (connected) {
+            if (isUp) {
                 mine.connected(peer);
             } else {
                 mine.disconnected(peer);
@@ -260,10 +380,17 @@ public final class MemoryNetwork {
             return "wire-%s-%s".formatted(mine.self, peer);
         }
 
-        /// The link of the peer, while it runs and has this node among its peers.
+        /// The link of the peer, while it runs and has this node among its peers. Between an edge
+        /// and a hub, it also needs their uplink.
         @Nullable MemoryLink otherEnd() {
             var other = running.get(peer);
-            return other != null && other.wires.containsKey(mine.self) ? other : null;
+            var isLinked =
+                    other != null
+                            && other.wires.containsKey(mine.self)
+                            && (mine.isDirect(other)
+                                    || mine.uplink == other
+                                    || other.uplink == mine);
+            return isLinked ? other : null;
         }
 
         LinkStatus.Peer status() {
@@ -275,7 +402,8 @@ public final class MemoryNetwork {
                     sendQueue.refused() + lost.get(),
                     sentBytes.get(),
                     receivedBytes.get(),
-                    LineStatus.NONE);
+                    LineStatus.NONE,
+                    Optional.empty());
         }
 
         private @Nullable MemoryLink awaitOtherEnd() throws InterruptedException {

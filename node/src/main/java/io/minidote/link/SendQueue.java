@@ -38,6 +38,7 @@ public final class SendQueue {
     private long bytes;
     private long offered;
     private long refused;
+    private long takenData;
 
     /// The number of the message after the first refusal that has not been reported; -1 if none.
     private long gap = -1;
@@ -131,6 +132,7 @@ public final class SendQueue {
     private Bytes remove(ArrayDeque<Waiting> lane) {
         var first = lane.removeFirst();
         bytes -= first.cost();
+        takenData += lane == inOrder.getFirst() ? 0 : 1;
         return first.message();
     }
 
@@ -225,6 +227,13 @@ public final class SendQueue {
     public long bytes() {
         try (var _ = lock.hold()) {
             return bytes;
+        }
+    }
+
+    /// The number of taken messages that were not urgent.
+    public long takenData() {
+        try (var _ = lock.hold()) {
+            return takenData;
         }
     }
 

@@ -606,7 +606,7 @@ public final class Configuration {
     LinkOptions link(List<PeerAddress> learnt) {
         var name = get(Setting.NODE_NAME);
         var self = new PeerAddress(name, get(Setting.PEER_HOST), get(Setting.PEER_PORT));
-        var usual = LinkOptions.of(self, peers());
+        var usual = LinkOptions.of(self, role(), peers());
         var largest = Math.max(get(Setting.LIMIT_TRANSACTION), get(Setting.LIMIT_MESSAGE));
         var message =
                 Math.toIntExact(

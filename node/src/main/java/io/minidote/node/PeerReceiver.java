@@ -7,6 +7,7 @@ import io.minidote.base.Capability;
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.PeerCodec;
 import io.minidote.link.Link;
@@ -15,11 +16,14 @@ import io.minidote.link.Priority;
 import io.minidote.link.Standing;
 import io.minidote.link.repeats.RepeatReader;
 import io.minidote.membership.Bans;
+import io.minidote.membership.Membership;
 import io.minidote.replica.Input;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -77,6 +81,8 @@ final class PeerReceiver implements Link.Receiver {
                         .anyMatch(member -> member.name().equals(peer));
         if (node.cuttable.map(here -> here.cuts().contains(peer)).orElse(false)) {
             LOG.warn("the link to {} has been cut by MINIDOTE.ADMIN", peer);
+        } else if (isMember && isEdgeOfHub(peer)) {
+            LOG.info("the edge {} has gone offline, or to another hub", peer);
         } else if (isMember && !node.isClosing()) {
             LOG.warn("{} is not reachable any more", peer);
         } else {
@@ -89,6 +95,10 @@ final class PeerReceiver implements Link.Receiver {
         node.loop.tell(new Input.Disconnected(peer));
         node.subscribers.disconnected(peer);
         node.loop.capacities().disconnected(peer);
+    }
+
+    private boolean isEdgeOfHub(String peer) {
+        return !node.configuration.isEdge() && edges(node.view().membership()).containsKey(peer);
     }
 
     @Override
@@ -205,7 +215,30 @@ final class PeerReceiver implements Link.Receiver {
                         .map(ReplicaId::name)
                         .collect(Collectors.toCollection(TreeSet::new)),
                 node.shard.map(OwnShard::identity).orElse(""),
-                node.configuration.bans().refused(node.view().read(Bans.KEY)));
+                node.configuration.bans().refused(node.view().read(Bans.KEY)),
+                edges(membership),
+                node.configuration.isEdge() ? Optional.empty() : unfit(membership),
+                Set.of());
+    }
+
+    /// The roles of the edges by name. Of two replicas with one name, the remaining one counts.
+    private static Map<String, Role> edges(Membership membership) {
+        if (!membership.hasEdges()) {
+            return Map.of();
+        }
+        var edges = new HashMap<String, Role>();
+        membership.edges().forEach((edge, role) -> edges.put(edge.name(), role));
+        membership.remaining().forEach(member -> edges.put(member.name(), membership.role(member)));
+        edges.values().removeIf(role -> !role.isEdge());
+        return edges;
+    }
+
+    /// The reason why edges should use another hub.
+    private Optional<String> unfit(Membership membership) {
+        if (membership.leaving().containsKey(node.storage.replica())) {
+            return Optional.of("is leaving the cluster");
+        }
+        return node.isComplete() ? Optional.empty() : Optional.of("is loading");
     }
 
     @Override

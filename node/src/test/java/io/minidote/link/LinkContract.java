@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
@@ -25,6 +26,15 @@ public abstract class LinkContract {
     public static final int QUEUE_BYTES = 2 << 20;
 
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(20);
+
+    /// The usual one, but a silent caller has 2 s.
+    private static final EdgePace EDGE_PACE =
+            new EdgePace(
+                    EdgePace.USUAL.beat(),
+                    EdgePace.USUAL.silence(),
+                    EdgePace.USUAL.receipt(),
+                    Duration.ofSeconds(2),
+                    EdgePace.USUAL.longestPause());
 
     private final Map<String, PeerAddress> addresses = new TreeMap<>();
     private final List<Link> links = new ArrayList<>();
@@ -213,7 +223,8 @@ public abstract class LinkContract {
                                 30 - taken,
                                 0,
                                 0,
-                                LineStatus.NONE));
+                                LineStatus.NONE,
+                                Optional.empty()));
     }
 
     @Test
@@ -401,7 +412,8 @@ public abstract class LinkContract {
         var others = List.of(peers).stream().map(this::address).toList();
         return LinkOptions.of(address(name), others)
                 .limited(MOST_PEERS, MAX_MESSAGE, QUEUE_BYTES)
-                .paced(Duration.ofMillis(200), Duration.ofSeconds(2), Duration.ofMinutes(1));
+                .paced(Duration.ofMillis(200), Duration.ofSeconds(2), Duration.ofMinutes(1))
+                .paced(EDGE_PACE);
     }
 
     /// The same without cutting silent peers off: a machine that is busy with the data may have no
@@ -418,11 +430,11 @@ public abstract class LinkContract {
         await().atMost(LONG_ENOUGH).pollInterval(Duration.ofMillis(5)).untilAsserted(check);
     }
 
-    protected static List<Bytes> numbered(int count) {
+    public static List<Bytes> numbered(int count) {
         return IntStream.range(0, count).mapToObj(i -> Bytes.of("message " + i)).toList();
     }
 
-    protected static Bytes filled(int size) {
+    public static Bytes filled(int size) {
         var bytes = new byte[size];
         for (var i = 0; i < size; i++) {
             bytes[i] = (byte) (i * 31 + i / 251);

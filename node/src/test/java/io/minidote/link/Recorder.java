@@ -1,8 +1,11 @@
 package io.minidote.link;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Role;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -82,7 +85,41 @@ public final class Recorder implements Link.Receiver {
 
     /// The node refuses these names from now on.
     public synchronized void ban(String... names) {
-        standing = new Standing(standing.cluster(), standing.members(), "", Set.of(names));
+        standing =
+                new Standing(
+                        standing.cluster(),
+                        standing.members(),
+                        "",
+                        Set.of(names),
+                        standing.edges(),
+                        standing.unfit(),
+                        Set.of());
+    }
+
+    /// These members are edges from now on.
+    public synchronized void record(Map<String, Role> edges) {
+        standing =
+                new Standing(
+                        standing.cluster(),
+                        standing.members(),
+                        "",
+                        standing.banned(),
+                        edges,
+                        standing.unfit(),
+                        Set.of());
+    }
+
+    /// The node serves no edges from now on, or again.
+    public synchronized void unfit(Optional<String> why) {
+        standing =
+                new Standing(
+                        standing.cluster(),
+                        standing.members(),
+                        "",
+                        standing.banned(),
+                        standing.edges(),
+                        why,
+                        Set.of());
     }
 
     /// What was last said to be worth knowing.

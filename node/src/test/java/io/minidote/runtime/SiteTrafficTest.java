@@ -22,7 +22,8 @@ class SiteTrafficTest {
         var links = new TreeMap<String, LinkStatus.Peer>();
         sent.forEach((name, bytes) -> {
             var line = new LineStatus(Optional.empty(), true, 999, bytes, 2L * bytes, 0, 0, 0, 0);
-            links.put(name, new LinkStatus.Peer(true, 0, 0, 0, 0, 999, 999, line));
+            links.put(
+                    name, new LinkStatus.Peer(true, 0, 0, 0, 0, 999, 999, line, Optional.empty()));
         });
         traffic.note(new MemberSites(members), links);
     }

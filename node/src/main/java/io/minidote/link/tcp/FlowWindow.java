@@ -68,6 +68,7 @@ final class FlowWindow {
     private long pinged;
     private long received;
     private long pingedAt;
+    private long receiptAt;
     private long fullAt;
 
     private long samples;
@@ -92,6 +93,7 @@ final class FlowWindow {
 
     FlowWindow(long now) {
         pingedAt = now;
+        receiptAt = now;
         fullAt = now - 1;
         measuredFrom = now;
         fluentAt = now;
@@ -131,7 +133,11 @@ final class FlowWindow {
     }
 
     synchronized boolean wantsPing(long now) {
-        var pause = sent - pinged < IDLE_BYTES ? IDLE_PAUSE : SECOND;
+        return wantsPing(now, sent - pinged < IDLE_BYTES ? IDLE_PAUSE : SECOND);
+    }
+
+    /// @param pause the time after which a ping is due without a [#step] of bytes
+    synchronized boolean wantsPing(long now, long pause) {
         return pings.isEmpty() && (samples < FIRST_SAMPLES || now - pingedAt >= pause)
                 || sent - pinged >= step() && pings.size() < MOST_PINGS;
     }
@@ -151,6 +157,7 @@ final class FlowWindow {
         if (ping == null) {
             return false;
         }
+        receiptAt = now;
         var wasFull = !hasRoom();
         var confirmed = ping.position() - received;
         var roundTrip = Math.max(1, now - ping.sentAt());
@@ -203,6 +210,17 @@ final class FlowWindow {
         }
         measuredFrom = now;
         receivedBefore = received;
+    }
+
+    /// The time for which a receipt has been due, since the ping or the receipt before.
+    synchronized long unanswered(long now) {
+        var oldest = pings.peek();
+        return oldest == null ? 0 : Math.min(now - oldest.sentAt(), now - receiptAt);
+    }
+
+    /// The number of receipts.
+    synchronized long receipts() {
+        return samples;
     }
 
     synchronized boolean isDistant() {

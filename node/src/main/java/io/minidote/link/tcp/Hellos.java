@@ -22,7 +22,7 @@ public final class Hellos {
                         length < 0 || length > LinkFrame.MAX_HELLO_BYTES ? 0 : length);
         connection.reset();
         return LinkFrame.decode(frame)
-                        instanceof Decoded.Value<LinkFrame>(LinkFrame.Hello(var introduction, _))
+                        instanceof Decoded.Value<LinkFrame>(LinkFrame.Hello(var introduction, _, _))
                 ? Optional.of(introduction.name())
                 : Optional.empty();
     }

@@ -6,18 +6,22 @@ import io.minidote.link.LineOptions;
 import io.minidote.link.Link;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Priority;
+import io.minidote.link.tls.CertifiedNode;
 import java.io.DataInput;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.stack.IpAddress;
 import org.jspecify.annotations.Nullable;
 
 /// A connection that a peer opened. We answer its hello, and from then on it sends and we receive;
-/// one thread reads it.
+/// one thread reads it. An edge's way back is the exception: it becomes a [WayBack] at the hub, and
+/// is read by this class at the edge.
 ///
 /// No more is allocated than what has come: a frame has a limit, a smaller one before the hello,
 /// and the pieces of a large message are kept as they arrive, up to `LinkOptions.maxMessage`.
@@ -44,8 +48,13 @@ final class Inbound {
     /// Whether the caller only asked which node is here, and was answered.
     private volatile boolean asked;
 
-    /// The node that the caller's certificate is for, if it names one.
-    private volatile @Nullable String certified;
+    /// The caller's, under TLS.
+    private volatile @Nullable X509Certificate certificate;
+
+    /// Of a way back at a hub: its pair, and the reader of all frames behind the hello.
+    private record Reversed(ConnectionPair pair, PeerAnswers answers) {}
+
+    private volatile @Nullable Reversed reversed;
 
     /// Whether they would understand a refusal.
     private boolean greeted;
@@ -73,13 +82,21 @@ final class Inbound {
     interface Host {
         /// The peer that a caller is, if this node accepts it.
         ///
-        /// @param to the node that the caller expects here; empty if it only asks
         /// @param from where the connection comes from
         /// @throws Refused if we are not
-        Optional<Peer> introduced(Introduction introduction, String to, InetAddress from);
+        Optional<Peer> introduced(LinkFrame.Hello hello, InetAddress from);
 
-        /// A peer reports the nodes it hears.
-        void told(List<PeerAddress> addresses);
+        /// Makes a connection the one on which an accepted peer is heard.
+        void opened(Peer peer, Inbound inbound, Introduction introduction);
+
+        /// Begins to send to an edge.
+        void completed(ConnectionPair pair);
+
+        /// A peer reports the hubs that it hears.
+        void told(Peer from, List<PeerAddress> hubs);
+
+        /// A peer reports the edges of this node's site that it hears.
+        void toldNeighbours(List<PeerAddress> edges);
     }
 
     /// The data on this connection can't be from a peer of ours; the connection must end.
@@ -95,7 +112,7 @@ final class Inbound {
     }
 
     boolean introduced() {
-        return peer != null;
+        return peer != null || reversed != null;
     }
 
     /// Whether the connection ends without a fault of the caller.
@@ -103,13 +120,20 @@ final class Inbound {
         return asked;
     }
 
-    void certified(String node) {
-        certified = node;
+    void certified(X509Certificate shown) {
+        certificate = shown;
+    }
+
+    /// From now on the frames are those of this peer.
+    void belongTo(Peer sender, Introduction introduction) {
+        isExtended = introduction.isExtended();
+        peer = sender;
     }
 
     /// The name of the peer, unless a certificate proves it.
     Optional<String> uncertified() {
-        return Optional.ofNullable(certified == null ? peer : null).map(known -> known.name);
+        var isNamed = Optional.ofNullable(certificate).flatMap(CertifiedNode::of).isPresent();
+        return Optional.ofNullable(isNamed ? null : peer).map(known -> known.name);
     }
 
     /// TLS has failed.
@@ -128,6 +152,11 @@ final class Inbound {
 
     /// Reads one frame of `length` bytes and hands on what is in it.
     void read(DataInput in, int length, Link.Receiver receiver) throws IOException {
+        var back = reversed;
+        if (back != null) {
+            back.answers().read(in, length);
+            return;
+        }
         var known = peer;
         if (known == null && length >>> Short.SIZE == TLS_HANDSHAKE) {
             greeted = true; // in words that TLS does not know, which says enough
@@ -200,11 +229,16 @@ final class Inbound {
         if (known != null) {
             known.closed(this);
         }
+        var back = reversed;
+        if (back != null) {
+            back.pair().end();
+        }
         synchronized (unpacking) {
             hasEnded = true;
             try {
                 if (unpacker != null) {
                     unpacker.close();
+                    unpacker = null;
                 }
             } catch (IOException impossible) {
                 throw new UncheckedIOException(impossible);
@@ -225,23 +259,9 @@ final class Inbound {
         switch (frame) {
             case LinkFrame.Hello _ when asked ->
                     throw new Refused("expected one hello, found a second");
-            case LinkFrame.Hello(var introduction, var to) -> {
+            case LinkFrame.Hello hello -> {
                 greeted = true;
-                var objection = self.objection(introduction.name(), certified);
-                if (objection.isPresent()) {
-                    throw new Refused(objection.get());
-                }
-                var found = host.introduced(introduction, to, origin());
-                if (found.isPresent() && !to.isEmpty()) {
-                    found.get().opened(this, introduction);
-                    isExtended = introduction.isExtended();
-                    peer = found.get();
-                } else {
-                    asked = true;
-                }
-                var own = self.over(connection.localAddress());
-                found.ifPresent(caller -> caller.reachability.met(own.address()));
-                answer(new LinkFrame.Welcome(own));
+                greet(hello);
             }
             case LinkFrame.Foreign(var version) -> {
                 greeted = true;
@@ -251,6 +271,47 @@ final class Inbound {
             }
             default -> throw new Refused("expected a hello as the first frame, found another");
         }
+    }
+
+    private void greet(LinkFrame.Hello hello) throws IOException {
+        var introduction = hello.from();
+        var objection = self.objection(introduction.name(), introduction.role(), certificate);
+        if (objection.isPresent()) {
+            throw new Refused(objection.get());
+        }
+        var found = host.introduced(hello, origin());
+        var isUplink = hello.way() != LinkFrame.Way.DIRECT && !self.role().isEdge();
+        if (found.isEmpty()) {
+            asked = true;
+        } else if (isUplink && hello.way() == LinkFrame.Way.BACK) {
+            reverse(found.get(), introduction);
+        } else if (isUplink || hello.way() == LinkFrame.Way.DIRECT && !hello.to().isEmpty()) {
+            host.opened(found.get(), this, introduction);
+        } else {
+            asked = true;
+        }
+        var own = self.over(connection.localAddress());
+        found.filter(_ -> !isUplink).ifPresent(caller -> caller.reachability.met(own.address()));
+        answer(new LinkFrame.Welcome(own));
+        var back = reversed;
+        if (back != null) {
+            host.completed(back.pair());
+        }
+    }
+
+    /// Takes this connection as the way back to an edge.
+    private void reverse(Peer edge, Introduction introduction) {
+        var pair = edge.pair().orElse(null);
+        var way = new WayBack(connection, new PeerAnswers());
+        if (pair == null
+                || pair.introduction.process() != introduction.process()
+                || !Objects.equals(pair.inbound.certificate, certificate)
+                || !pair.complete(way)) {
+            throw new Refused(
+                    "%s offers a way back, but %s has no first connection with the same process and certificate"
+                            .formatted(edge.name, self.name()));
+        }
+        reversed = new Reversed(pair, way.answers());
     }
 
     private InetAddress origin() {
@@ -292,7 +353,8 @@ final class Inbound {
                     throw new Refused("expected what a peer says, found an answer");
             case LinkFrame.Known ask when isExtended && ask.equals(LinkFrame.askForKept()) ->
                     reply(from, new LinkFrame.Kept(from.incomplete.prefixes()));
-            case LinkFrame.Known(var addresses) -> host.told(addresses);
+            case LinkFrame.Known(var addresses) -> host.told(from, addresses);
+            case LinkFrame.Neighbours(var addresses) -> host.toldNeighbours(addresses);
             case LinkFrame.Beat(var hearing) -> from.heardBeat(this, hearing);
             case LinkFrame.Messages(var messages) -> {
                 if (!isExtended && from.incomplete.hasUnnumbered()) {

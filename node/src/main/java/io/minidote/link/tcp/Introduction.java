@@ -1,5 +1,6 @@
 package io.minidote.link.tcp;
 
+import io.minidote.broadcast.Role;
 import io.minidote.link.PeerAddress;
 
 /// A node's own description of itself: the first message over a connection, either way.
@@ -8,7 +9,12 @@ import io.minidote.link.PeerAddress;
 /// @param cluster what its data belongs to, 0 while it has none
 /// @param address its name, and where others reach it
 /// @param shard the identity of its shard; empty without shards
-record Introduction(long process, long cluster, PeerAddress address, String shard) {
+record Introduction(long process, long cluster, PeerAddress address, String shard, Role role) {
+
+    /// Of a hub.
+    Introduction(long process, long cluster, PeerAddress address, String shard) {
+        this(process, cluster, address, shard, Role.HUB);
+    }
 
     /// The upper half of `process` at a node that reads the extended frames: `LNK4`. A node without
     /// them refuses any other change to a hello, and ignores this one.
@@ -24,7 +30,11 @@ record Introduction(long process, long cluster, PeerAddress address, String shar
     }
 
     Introduction inShard(String identity) {
-        return new Introduction(process, cluster, address, identity);
+        return new Introduction(process, cluster, address, identity, role);
+    }
+
+    Introduction as(Role next) {
+        return new Introduction(process, cluster, address, shard, next);
     }
 
     String name() {

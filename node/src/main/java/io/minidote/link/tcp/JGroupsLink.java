@@ -9,18 +9,20 @@ import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.LinkStatus;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.PeerRelation;
 import io.minidote.link.Priority;
 import io.minidote.link.Standing;
+import io.minidote.link.Unreachable;
 import io.minidote.link.tls.Tls;
 import java.io.IOException;
 import java.net.BindException;
-import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -36,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /// members of a view; see `docs/contributing/internals.md`, "Connections between nodes". Two nodes
 /// have two connections, one each way; the node that opened a connection sends on it. Each peer has
 /// a sending thread, each incoming connection a receiving one; one thread watches the time for all,
-/// and one looks for unknown peers.
+/// and one looks for unknown peers. An edge opens both connections to its hub: see [Uplink].
 public final class JGroupsLink implements Link {
 
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -65,7 +67,18 @@ public final class JGroupsLink implements Link {
     private final CountDownLatch closed = new CountDownLatch(1);
     private final PeerDiscovery discovery;
 
+    private final CallerAdmission admission;
+
+    /// Present at an edge.
+    private final Optional<Uplink> uplink;
+
+    /// Missing at a node that does not listen.
     private volatile @Nullable PeerServer server;
+
+    /// The members that are edges, as of the last [#watch].
+    private volatile Set<String> edges = Set.of();
+
+    private @Nullable Thread calling;
     private @Nullable Thread watching;
     private @Nullable Thread seeking;
     private @Nullable Thread renewing;
@@ -78,16 +91,21 @@ public final class JGroupsLink implements Link {
         this.options = options;
         this.lookup = lookup;
         refusals = new Refusals(options.self().name());
-        tls = options.tls().map(files -> new Tls(options.self().name(), files));
+        tls = options.tls().map(files -> new Tls(options.self().name(), options.role(), files));
         var process = Introduction.extended(RANDOM.nextInt());
         self = new LocalPeer(options, line, process, tls, relay::standing);
         peers = new Peers(self, relay, this::begin, this::end);
         discovery = new PeerDiscovery(self, peers, lookup, refusals, relay, closed);
+        admission = new CallerAdmission(self, peers, discovery);
+        uplink =
+                options.role().isEdge()
+                        ? Optional.of(new Uplink(self, peers, lookup, refusals, admission, relay))
+                        : Optional.empty();
     }
 
     @Override
     public synchronized void start(Receiver receiver) throws IOException {
-        if (server != null || closed.getCount() == 0) {
+        if (watching != null || closed.getCount() == 0) {
             throw new IllegalStateException(
                     "the link of %s was started before; a link starts once".formatted(self.name()));
         }
@@ -95,14 +113,22 @@ public final class JGroupsLink implements Link {
             tls.get().read();
         }
         relay.target = receiver;
-        var listening = listen();
-        server = listening;
+        if (LinkOptions.listens(options.role())) {
+            server = listen();
+        }
+        peers.takeRoles(relay.standing());
         peers.all().forEach(this::begin);
+        uplink.ifPresent(caller ->
+                calling =
+                        Thread.ofPlatform()
+                                .daemon()
+                                .name("link-%s-uplink".formatted(self.name()))
+                                .start(outlasting(caller)));
         watching =
                 Thread.ofPlatform()
                         .daemon()
                         .name("link-%s-watch".formatted(self.name()))
-                        .start(outlasting(() -> watch(listening)));
+                        .start(outlasting(this::watch));
         seeking =
                 Thread.ofVirtual()
                         .name("link-%s-seek".formatted(self.name()))
@@ -114,10 +140,12 @@ public final class JGroupsLink implements Link {
                                 .start(outlasting(() -> renew(secured))));
     }
 
-    /// Begins to speak to a peer, once.
+    /// Begins to call a peer, once, or ends that if its role rules it out.
     private void begin(Peer peer) {
         synchronized (speaking) {
-            if (closed.getCount() > 0 && !speaking.containsKey(peer)) {
+            if (!peer.isDirect()) {
+                stopCalling(peer);
+            } else if (closed.getCount() > 0 && !speaking.containsKey(peer)) {
                 var outbound = new Outbound(self, peer, peers, lookup, refusals);
                 var name = "link-%s-to-%s".formatted(self.name(), peer.name);
                 // A virtual thread would wake its carrier and the thread of its timer for each
@@ -130,6 +158,10 @@ public final class JGroupsLink implements Link {
 
     private void end(Peer peer) {
         peer.close();
+        stopCalling(peer);
+    }
+
+    private void stopCalling(Peer peer) {
         synchronized (speaking) {
             var gone = speaking.remove(peer);
             if (gone != null) {
@@ -145,7 +177,10 @@ public final class JGroupsLink implements Link {
         options.checkLength(to, message);
         var peer = peers.find(to).orElse(null);
         if (peer == null) {
-            unknownPeer.incrementAndGet();
+            unknownPeer.addAndGet(uplink.isPresent() || edges.contains(to) ? 0 : 1);
+            return false;
+        }
+        if (!peer.connected() && !peer.isDirect()) {
             return false;
         }
         if (relay.target == null) {
@@ -167,7 +202,12 @@ public final class JGroupsLink implements Link {
 
     @Override
     public boolean isDown(String name) {
-        return peers.find(name).filter(peer -> peer.isDown).isPresent();
+        var hub = uplink.flatMap(it -> it.status().hub());
+        return peers.find(name)
+                .filter(peer ->
+                        peer.isDown
+                                || hub.isPresent() && !peer.isDirect() && !hub.get().equals(name))
+                .isPresent();
     }
 
     @Override
@@ -183,23 +223,31 @@ public final class JGroupsLink implements Link {
     @Override
     public List<String> unnamedCertificates() {
         var listening = server;
-        if (tls.isEmpty() || listening == null) {
+        if (tls.isEmpty()) {
             return List.of();
         }
+        var callers = listening == null ? Stream.<String>empty() : listening.uncertified();
         var own = tls.filter(Tls::isUnnamed).map(_ -> self.name());
-        return Stream.concat(own.stream(), listening.uncertified()).distinct().sorted().toList();
+        return Stream.concat(own.stream(), callers).distinct().sorted().toList();
     }
 
     @Override
     public LinkStatus status() {
         var status = new TreeMap<String, LinkStatus.Peer>();
-        peers.all().forEach(peer -> status.put(peer.name, peer.status()));
+        for (var peer : peers.all()) {
+            if (peer.relation() != PeerRelation.NONE) {
+                status.put(peer.name, peer.status());
+            }
+        }
+        var unreachable = new ArrayList<Unreachable>(peers.unreachable());
+        uplink.ifPresent(it -> unreachable.addAll(it.unreachable()));
         return new LinkStatus(
                 status,
                 unknownPeer.get(),
                 rejectedConnections.refused(),
                 refusals.all(),
-                peers.unreachable());
+                unreachable,
+                uplink.map(Uplink::status));
     }
 
     @Override
@@ -217,6 +265,10 @@ public final class JGroupsLink implements Link {
                 each.outbound().close();
                 threads.add(each.thread());
             }
+        }
+        uplink.ifPresent(Uplink::close);
+        if (calling != null) {
+            threads.add(calling);
         }
         if (seeking != null) {
             threads.add(seeking);
@@ -243,7 +295,7 @@ public final class JGroupsLink implements Link {
     private PeerServer listen() throws IOException {
         var at = options.self();
         try {
-            var listening = new PeerServer(self, new Door(), relay, rejectedConnections);
+            var listening = new PeerServer(self, admission, relay, rejectedConnections);
             listening.start();
             return listening;
         } catch (BindException taken) {
@@ -259,73 +311,6 @@ public final class JGroupsLink implements Link {
         }
     }
 
-    /// Decides which peers this node accepts.
-    private final class Door implements Inbound.Host {
-
-        @Override
-        public Optional<Peer> introduced(Introduction introduction, String to, InetAddress from) {
-            if (!to.isEmpty() && !to.equals(self.name())) {
-                throw new Inbound.Refused(
-                        Refusals.OTHER_NODE.formatted(introduction.name(), to) + self.name());
-            }
-            if (self.is(introduction)) {
-                return Optional.empty(); // we have asked ourselves
-            }
-            if (introduction.address().place().isLoopback() && !from.isLoopbackAddress()) {
-                throw new Inbound.Refused(
-                        ("%s comes from %s, where other nodes can't reach it: set peer.host or "
-                                        + "peer.advertise to an address that they can reach")
-                                .formatted(introduction.address(), from.getHostAddress()));
-            }
-            var shard = relay.standing().shard();
-            if (!introduction.shard().equals(shard)) {
-                throw new Inbound.Refused(
-                        "%s belongs to %s, %s to %s; members of a cluster need the same shard.name and shard.map"
-                                .formatted(
-                                        introduction.name(),
-                                        introduction.shard().isEmpty()
-                                                ? "no shard"
-                                                : introduction.shard(),
-                                        self.name(),
-                                        shard.isEmpty() ? "no shard" : shard));
-            }
-            var mine = relay.standing().cluster();
-            if (mine != 0 && introduction.cluster() != 0 && introduction.cluster() != mine) {
-                throw new Inbound.Refused(
-                        "%s belongs to cluster %016x, %s to cluster %016x"
-                                .formatted(
-                                        introduction.address(),
-                                        introduction.cluster(),
-                                        self.name(),
-                                        mine));
-            }
-            if (introduction.name().equals(self.name())) {
-                throw new Inbound.Refused(
-                        "%s and this node, at %s, have one name; each node needs a name and a data directory of its own"
-                                .formatted(introduction.address(), options.advertise()));
-            }
-            var peer =
-                    peers.learn(introduction.address())
-                            .orElseThrow(() ->
-                                    new Inbound.Refused(
-                                            "%s knows %d nodes already, which is its limit.peers"
-                                                    .formatted(self.name(), options.maxPeers())));
-            peer.admit(introduction);
-            return Optional.of(peer);
-        }
-
-        @Override
-        public void told(List<PeerAddress> addresses) {
-            for (var address : addresses) {
-                if (!address.name().equals(self.name())) {
-                    peers.learn(address);
-                } else if (!address.place().equals(options.advertise())) {
-                    discovery.suspect(address.place());
-                }
-            }
-        }
-    }
-
     /// Looks again and again whether the files of TLS are others now.
     private void renew(Tls secured) {
         try {
@@ -337,13 +322,16 @@ public final class JGroupsLink implements Link {
         }
     }
 
-    private void watch(PeerServer listening) {
+    private void watch() {
         var forgotAt = System.nanoTime();
         try {
             while (!closed.await(WATCH_MILLIS, TimeUnit.MILLISECONDS)) {
-                listening.watch();
+                var standing = relay.standing();
+                edges = standing.edges().keySet();
+                Optional.ofNullable(server).ifPresent(PeerServer::watch);
                 discovery.watch();
-                peers.watch();
+                peers.watch(standing);
+                uplink.ifPresent(it -> it.watch(standing));
                 speaking.values().forEach(each -> each.outbound().watch());
                 if (System.nanoTime() - forgotAt > FORGET_NANOS) {
                     peers.forgetTheGone();

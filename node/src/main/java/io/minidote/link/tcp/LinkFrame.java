@@ -4,17 +4,18 @@ import io.minidote.base.ByteReader;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.Seal;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Priority;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Function;
 
 /// A unit of data on a connection between two nodes. The first frame is a [Hello], and is answered
 /// by a [Welcome] or a [Refusal]; everything else goes the way of the hello, except a [Receipt] and
-/// [Kept].
+/// [Kept]. On an edge's way back, the two directions are swapped after the welcome.
 ///
 /// [Piece], [Ping], [Receipt] and [Packed] are the *extended frames*. They are sent only between
 /// nodes whose introductions show that they read them.
@@ -28,6 +29,10 @@ public sealed interface LinkFrame {
     Bytes MAGIC = Bytes.of("MINIDOTE");
 
     int VERSION = 3;
+
+    /// The version of an edge's hello and welcome, which also have its site. So a release without
+    /// edges refuses an edge, and names the reason.
+    int EDGE_VERSION = 4;
 
     /// The most one frame may have, so the most that is allocated for a claimed length.
     int MAX_BYTES = 128 << 10;
@@ -57,10 +62,30 @@ public sealed interface LinkFrame {
         return new Known(List.of());
     }
 
+    /// The purpose of a connection.
+    enum Way {
+        /// To a peer that calls back, or only to ask which node is there.
+        DIRECT,
+
+        /// From an edge to its hub.
+        OUT,
+
+        /// From a hub to the edge that has opened it.
+        BACK
+    }
+
+    /// The ways by the numbers that are written for them.
+    List<Way> WAYS = List.of(Way.DIRECT, Way.OUT, Way.BACK);
+
     /// Identifies the caller, and names the node that it expects.
     ///
-    /// @param to a name; empty if the caller only asks which node is there
-    record Hello(Introduction from, String to) implements LinkFrame {}
+    /// @param to a name; empty if the caller only asks which node is there, or if an edge takes any
+    ///   hub
+    record Hello(Introduction from, String to, Way way) implements LinkFrame {
+        Hello(Introduction from, String to) {
+            this(from, to, Way.DIRECT);
+        }
+    }
 
     /// A hello, a welcome or a refusal of another version, of which no more can be read.
     record Foreign(int version) implements LinkFrame {}
@@ -72,9 +97,16 @@ public sealed interface LinkFrame {
     /// every version.
     record Refusal(int version, String why) implements LinkFrame {}
 
-    /// Addresses of others that the speaker hears at the moment, at most [#MAX_KNOWN].
+    /// Addresses of hubs that the speaker hears at the moment, at most [#MAX_KNOWN].
     record Known(List<PeerAddress> addresses) implements LinkFrame {
         public Known {
+            addresses = List.copyOf(addresses);
+        }
+    }
+
+    /// Like [Known], for an edge: the other edges of its site.
+    record Neighbours(List<PeerAddress> addresses) implements LinkFrame {
+        public Neighbours {
             addresses = List.copyOf(addresses);
         }
     }
@@ -139,25 +171,27 @@ public sealed interface LinkFrame {
         var out = new ByteWriter((this instanceof Messages ? sizeHint : 0) + ENVELOPE);
         out.writeInt(0);
         switch (this) {
-            case Hello(var from, var to) -> {
-                begin(out, 1, VERSION);
-                write(out, from);
+            case Hello(var from, var to, var way) -> {
+                write(out, 1, from);
                 out.writeText(to);
-                if (!from.shard().isEmpty()) {
+                if (from.role().isEdge()) {
+                    out.writeByte(WAYS.indexOf(way));
+                } else if (!from.shard().isEmpty()) {
                     out.writeText(from.shard());
                 }
             }
             case Foreign(var version) -> begin(out, 1, version);
-            case Welcome(var from) -> {
-                begin(out, 5, VERSION);
-                write(out, from);
-            }
+            case Welcome(var from) -> write(out, 5, from);
             case Refusal(var version, var why) -> {
                 begin(out, 6, version);
                 out.writeRaw(Bytes.of(why));
             }
             case Known(var addresses) -> {
                 out.writeByte(7);
+                out.writeAll(addresses, address -> write(out, address));
+            }
+            case Neighbours(var addresses) -> {
+                out.writeByte(14);
                 out.writeAll(addresses, address -> write(out, address));
             }
             case Beat(var hearing) -> {
@@ -219,10 +253,14 @@ public sealed interface LinkFrame {
         out.writeByte(version);
     }
 
-    private static void write(ByteWriter out, Introduction from) {
+    private static void write(ByteWriter out, int kind, Introduction from) {
+        begin(out, kind, from.role().isEdge() ? EDGE_VERSION : VERSION);
         out.writeLong(from.process());
         out.writeLong(from.cluster());
         write(out, from.address());
+        if (from.role().isEdge()) {
+            out.writeText(from.role().site());
+        }
     }
 
     private static void write(ByteWriter out, PeerAddress address) {
@@ -243,16 +281,16 @@ public sealed interface LinkFrame {
         }
         var kind = in.readByte();
         return switch (kind) {
-            case 1 -> readVersioned(in, () -> readHello(in));
+            case 1 -> readVersioned(in, from -> readHello(from, in));
             case 2 -> new Beat(in.readBoolean());
             case 3 -> readMessages(in);
             case 4 -> {
                 var last = in.readBoolean();
                 yield new PlainPiece(in.readRaw(in.remaining()), last);
             }
-            case 5 -> readVersioned(in, () -> new Welcome(readIntroduction(in)));
+            case 5 -> readVersioned(in, Welcome::new);
             case 6 -> new Refusal(readVersion(in), readWhy(in));
-            case 7 -> readKnown(in);
+            case 7 -> new Known(readAddresses(in));
             case 8 -> readPiece(in, 0, 0);
             case 9 -> new Ping(in.readBoolean());
             case 10 -> new Receipt(in.readBoolean());
@@ -262,7 +300,8 @@ public sealed interface LinkFrame {
             }
             case 12 -> readPiece(in, readNumber(in), readLength(in));
             case 13 -> readKept(in);
-            default -> throw in.malformed(4, "a kind of frame, 1 to 13", Integer.toString(kind));
+            case 14 -> new Neighbours(readAddresses(in));
+            default -> throw in.malformed(4, "a kind of frame, 1 to 14", Integer.toString(kind));
         };
     }
 
@@ -302,10 +341,13 @@ public sealed interface LinkFrame {
     }
 
     /// What follows the version belongs to the version, so of another one nothing more is read.
-    private static LinkFrame readVersioned(ByteReader in, Supplier<LinkFrame> ours) {
+    private static LinkFrame readVersioned(ByteReader in, Function<Introduction, LinkFrame> ours) {
         var version = readVersion(in);
         if (version == VERSION) {
-            return ours.get();
+            return ours.apply(readIntroduction(in));
+        }
+        if (version == EDGE_VERSION) {
+            return ours.apply(readIntroduction(in).as(Role.edge(readName(in, "a site"))));
         }
         in.readRaw(in.remaining());
         return new Foreign(version);
@@ -320,9 +362,11 @@ public sealed interface LinkFrame {
         return in.readRaw(in.remaining()).text().replaceAll("[^\\x20-\\x7E]", "?");
     }
 
-    private static Hello readHello(ByteReader in) {
-        var from = readIntroduction(in);
-        var to = readExpected(in);
+    private static Hello readHello(Introduction from, ByteReader in) {
+        var to = readName(in, "a node's name");
+        if (from.role().isEdge()) {
+            return new Hello(from, to, WAYS.get((int) in.readVarint(WAYS.size() - 1, "a way")));
+        }
         if (in.remaining() == 0) {
             return new Hello(from, to);
         }
@@ -339,11 +383,11 @@ public sealed interface LinkFrame {
     }
 
     /// The name in a hello appears in logs, so only a valid name is accepted.
-    private static String readExpected(ByteReader in) {
+    private static String readName(ByteReader in, String expected) {
         var at = in.position();
         var name = in.readText();
         if (!name.isEmpty() && !ReplicaId.isName(name)) {
-            throw in.malformed(at, "a node's name, or none", "'" + name + "'");
+            throw in.malformed(at, expected + ", or none", "'" + name + "'");
         }
         return name;
     }
@@ -360,7 +404,7 @@ public sealed interface LinkFrame {
         }
     }
 
-    private static LinkFrame readKnown(ByteReader in) {
+    private static List<PeerAddress> readAddresses(ByteReader in) {
         var count = in.readCount("addresses");
         if (count > MAX_KNOWN) {
             throw in.malformed(ENVELOPE, "at most " + MAX_KNOWN + " addresses", "" + count);
@@ -369,7 +413,7 @@ public sealed interface LinkFrame {
         for (var i = 0; i < count; i++) {
             addresses.add(readAddress(in));
         }
-        return new Known(addresses);
+        return addresses;
     }
 
     private static LinkFrame readMessages(ByteReader in) {

@@ -1,12 +1,15 @@
 package io.minidote.link.tcp;
 
 import io.minidote.base.Excerpt;
+import io.minidote.broadcast.Role;
 import io.minidote.link.LineOptions;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import io.minidote.link.Standing;
+import io.minidote.link.tls.CertifiedNode;
 import io.minidote.link.tls.Tls;
+import java.security.cert.X509Certificate;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jgroups.Address;
@@ -28,6 +31,10 @@ record LocalPeer(
         return options.self().name();
     }
 
+    Role role() {
+        return options.role();
+    }
+
     /// @param local the address that the connection at hand has at this end
     Introduction over(Address local) {
         var place = options.advertise();
@@ -36,7 +43,7 @@ record LocalPeer(
         }
         var now = standing.get();
         return new Introduction(
-                process, now.cluster(), new PeerAddress(name(), place), now.shard());
+                process, now.cluster(), new PeerAddress(name(), place), now.shard(), role());
     }
 
     /// Whether this introduction is our own, returned by any route.
@@ -46,12 +53,19 @@ record LocalPeer(
 
     /// Why this node does not talk to the node `other`.
     ///
-    /// @param certified the node that its certificate is for, if that names one
-    Optional<String> objection(String other, @Nullable String certified) {
-        if (certified != null && !certified.equals(other)) {
+    /// @param role the one that it claims
+    /// @param shown its certificate, under TLS
+    Optional<String> objection(String other, Role role, @Nullable X509Certificate shown) {
+        var certified = Optional.ofNullable(shown).flatMap(CertifiedNode::of).orElse(null);
+        if (certified != null && !certified.name().equals(other)) {
             return Optional.of(
                     "%s shows the certificate of the node '%s'; each node needs its own"
-                            .formatted(other, Excerpt.of(certified)));
+                            .formatted(other, Excerpt.of(certified.name())));
+        }
+        if (certified != null && !certified.role().equals(role)) {
+            return Optional.of(
+                    "%s says that it is %s, but shows the certificate of %s"
+                            .formatted(other, role, certified.role()));
         }
         return !other.equals(name()) && standing.get().banned().contains(other)
                 ? Optional.of(Refusals.BANNED.formatted(other))

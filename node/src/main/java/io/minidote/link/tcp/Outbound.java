@@ -3,10 +3,10 @@ package io.minidote.link.tcp;
 import static io.minidote.link.LinkLog.LOG;
 
 import io.minidote.link.PeerAddress;
+import io.minidote.link.PeerRelation;
 import io.minidote.link.Place;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -54,7 +54,7 @@ final class Outbound implements Runnable {
         var attempt = 0;
         var isLead = false;
         try {
-            while (!peer.sendQueue.closed()) {
+            while (!peer.sendQueue.closed() && peer.isDirect()) {
                 // Leads take every other attempt at most, and no turn of the known addresses.
                 var lead = isLead ? null : peer.lead.getAndSet(null);
                 isLead = lead != null;
@@ -172,6 +172,10 @@ final class Outbound implements Runnable {
             throw failed;
         }
         peer.reachability.reached();
+        if (self.options().relation(introduction.role()) != PeerRelation.DIRECT) {
+            peers.stated(peer, introduction.role());
+            return;
+        }
         peer.reachability.met(open.own());
         speak(open, address, introduction);
     }
@@ -183,65 +187,6 @@ final class Outbound implements Runnable {
 
         refusals.welcome(address.place());
         LOG.debug("{}: connected to {}", self.name(), address);
-        open.countAnswers(peer.receivedWireBytes);
-        try (var out = new Transmitter(open, peer, self.line(), introduction.isExtended())) {
-            peer.transmitter = out;
-            peer.hasAnswered = true;
-            peer.wasTried = true;
-
-            transmit(open, out, introduction);
-        } finally {
-            peer.transmitter = null;
-            peer.broke();
-        }
-    }
-
-    private void transmit(PeerClient open, Transmitter out, Introduction introduction)
-            throws Exception {
-        var beatNanos = self.options().pace().beat().toNanos();
-        var hearing = peer.hearing();
-        out.say(new LinkFrame.Beat(hearing), 1);
-        out.askForKept();
-        var told = tell(out, List.of()); // a new node may know no other node than this one
-        var saidAt = System.nanoTime();
-        var toldAt = saidAt;
-        while (!peer.sendQueue.closed() && open.isConnected() && !peer.isAnother(introduction)) {
-            var now = System.nanoTime();
-            if (now - saidAt >= beatNanos || hearing != peer.hearing()) {
-                hearing = peer.hearing();
-                out.say(new LinkFrame.Beat(hearing), 1);
-                saidAt = now;
-            }
-            if (now - toldAt >= beatNanos) {
-                told = tell(out, told);
-                toldAt = now;
-            }
-            if (peer.sendQueue.reachedGap()) {
-                peer.tellLoss();
-            }
-            if (out.transmit(beatNanos - (now - saidAt))) {
-                saidAt = System.nanoTime();
-            }
-        }
-    }
-
-    /// Tells the peer which other nodes we hear, if that has changed since the last time, and of
-    /// another node with its name.
-    ///
-    /// @return what is told now
-    private List<PeerAddress> tell(Transmitter out, List<PeerAddress> told) throws Exception {
-        var heard = peers.heard();
-        var rival = peer.takeRival();
-        if (heard == told && rival.isEmpty()) {
-            return heard;
-        }
-        var known = new ArrayList<PeerAddress>();
-        heard.stream().filter(each -> !each.name().equals(peer.name)).forEach(known::add);
-        rival.ifPresent(known::add);
-        for (var from = 0; from < known.size(); from += LinkFrame.MAX_KNOWN) {
-            var some = known.subList(from, Math.min(known.size(), from + LinkFrame.MAX_KNOWN));
-            out.say(new LinkFrame.Known(some), 64 * some.size());
-        }
-        return heard;
+        new SendLoop(self, peer, peers, open, introduction).run();
     }
 }

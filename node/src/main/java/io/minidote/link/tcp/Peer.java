@@ -1,9 +1,11 @@
 package io.minidote.link.tcp;
 
+import io.minidote.broadcast.Role;
 import io.minidote.link.Link;
 import io.minidote.link.LinkOptions;
 import io.minidote.link.LinkStatus;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.PeerRelation;
 import io.minidote.link.Place;
 import io.minidote.link.Priority;
 import io.minidote.link.SendQueue;
@@ -12,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /// One peer as seen from here: its queue, and whether the nodes hear each other.
@@ -48,6 +51,9 @@ final class Peer {
     /// and never stored or passed on.
     final AtomicReference<@Nullable Place> lead = new AtomicReference<>();
 
+    /// Held by the thread that empties the queue into a connection.
+    final ReentrantLock sending = new ReentrantLock();
+
     /// The writer of the open connection to it.
     volatile @Nullable Transmitter transmitter;
 
@@ -66,11 +72,23 @@ final class Peer {
     private volatile boolean wasConnected;
     private volatile boolean isBanned;
 
+    private final LinkOptions options;
     private final long silenceNanos;
     private final Link.Receiver receiver;
 
     /// The newest connection this peer has opened to us.
     private @Nullable Inbound inbound;
+
+    /// The pair that it belongs to, between an edge and a hub.
+    private volatile @Nullable ConnectionPair pair;
+
+    /// By the latest statement of the peer or the membership. A node counts as a hub before that.
+    private volatile Role role = Role.HUB;
+
+    /// By the membership, when that was last read.
+    private Optional<Role> recorded = Optional.empty();
+
+    private volatile boolean isRoleKnown;
 
     /// The process that opened it.
     private long process;
@@ -85,7 +103,7 @@ final class Peer {
     private @Nullable PeerAddress rival;
 
     /// When we heard it last, or first heard of it.
-    private long heardAt = System.nanoTime();
+    private volatile long heardAt = System.nanoTime();
 
     /// Whether a large message of the peer is being read. Meanwhile no frames are, which is no
     /// silence of the peer.
@@ -104,6 +122,7 @@ final class Peer {
         this.name = name;
         this.configured = configured;
         this.told = told;
+        this.options = options;
         this.sendQueue = new SendQueue(options.queueBytes());
         this.silenceNanos = options.pace().silence().toNanos();
         this.reachability = new Reachability(name, options.pace().silence());
@@ -121,6 +140,48 @@ final class Peer {
 
     boolean isConfigured() {
         return configured != null;
+    }
+
+    Role role() {
+        return role;
+    }
+
+    boolean isRoleKnown() {
+        return isRoleKnown;
+    }
+
+    PeerRelation relation() {
+        return options.relation(role);
+    }
+
+    boolean isDirect() {
+        return relation() == PeerRelation.DIRECT;
+    }
+
+    /// A report of the peer's role. While we hear the peer itself, its own statement counts.
+    ///
+    /// @return whether the role has changed
+    synchronized boolean stated(Role next) {
+        isRoleKnown = true;
+        if (hearingNow() || next.equals(role)) {
+            return false;
+        }
+        role = next;
+        return true;
+    }
+
+    /// Like [#stated], for the role in the membership. It counts once for each change, because it
+    /// may be that of an earlier replica with this name.
+    synchronized boolean recorded(Optional<Role> now) {
+        if (now.equals(recorded)) {
+            return false;
+        }
+        recorded = now;
+        return now.isPresent() && stated(now.get());
+    }
+
+    Optional<ConnectionPair> pair() {
+        return Optional.ofNullable(pair);
     }
 
     /// Where to look for it: where it says that it is while we hear it, or else each place we know
@@ -178,14 +239,20 @@ final class Peer {
 
     /// The peer has said hello on a connection; an older one is over.
     ///
+    /// @param newPair of which the connection is one half
     /// @throws Inbound.Refused as [#admit] does
-    void opened(Inbound newest, Introduction introduction) {
+    void opened(Inbound newest, Introduction introduction, Optional<ConnectionPair> newPair) {
         synchronized (this) {
             admit(introduction);
+            endPair();
             if (inbound != null) {
                 inbound.abandon();
             }
             inbound = newest;
+            pair = newPair.orElse(null);
+            role = introduction.role();
+            isRoleKnown = true;
+            newest.belongTo(this, introduction);
             incomplete.opened(newest, process == introduction.process());
             hasAnswered = true;
 
@@ -230,6 +297,15 @@ final class Peer {
             inbound = null;
             hearsUs = false;
             tell();
+            endPair();
+        }
+    }
+
+    private void endPair() {
+        var over = pair;
+        pair = null;
+        if (over != null) {
+            over.end();
         }
     }
 
@@ -246,7 +322,7 @@ final class Peer {
                 dropBegun();
             }
         }
-        if (connected || isBanned) {
+        if (connected || isBanned || !isDirect()) {
             reachability.reset();
         } else {
             reachability.examine(unheardNanos() >= silenceNanos && !hearing(), isNeeded);
@@ -258,8 +334,13 @@ final class Peer {
     }
 
     /// How long we have not heard it.
-    synchronized long unheardNanos() {
+    long unheardNanos() {
         return System.nanoTime() - heardAt;
+    }
+
+    /// The same, if it was ever connected.
+    Optional<Duration> silence() {
+        return wasConnected ? Optional.of(Duration.ofNanos(unheardNanos())) : Optional.empty();
     }
 
     /// Does not wait for a hint that is being told.
@@ -273,6 +354,9 @@ final class Peer {
 
     /// A slow first connection is replaced, so for a moment no direction may work.
     boolean isConnecting() {
+        if (!isDirect()) {
+            return connected;
+        }
         var isSlow = hasAnswered && !wasConnected && !isDown && !isBanned;
         return connected || !wasTried || isSlow || transmitter != null || hearing();
     }
@@ -334,6 +418,7 @@ final class Peer {
         closed = true;
         connected = false;
         sendQueue.close();
+        endPair();
         if (inbound != null) {
             inbound.abandon();
         }
@@ -348,11 +433,13 @@ final class Peer {
                 sendQueue.refused() + lost.get(),
                 sentBytes.get(),
                 receivedBytes.get(),
-                Transmitter.status(this));
+                Transmitter.status(this),
+                silence());
     }
 
     private boolean hearingNow() {
-        return inbound != null && (reading || System.nanoTime() - heardAt < silenceNanos);
+        var limit = pair == null ? silenceNanos : options.edgePace().silence().toNanos();
+        return inbound != null && (reading || System.nanoTime() - heardAt < limit);
     }
 
     private void tell() {

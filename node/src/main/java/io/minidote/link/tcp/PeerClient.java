@@ -1,6 +1,9 @@
 package io.minidote.link.tcp;
 
-import io.minidote.base.Decoded;
+import static io.minidote.link.LinkLog.LOG;
+
+import io.minidote.broadcast.Role;
+import io.minidote.link.Link;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import io.minidote.link.tls.TlsSockets;
@@ -9,14 +12,14 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import org.jgroups.Address;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.blocks.cs.Receiver;
@@ -24,11 +27,11 @@ import org.jgroups.blocks.cs.TcpClient;
 import org.jgroups.logging.NoopLogImpl;
 import org.jspecify.annotations.Nullable;
 
-/// One connection that this node opens. It receives only the answer to our hello, receipts, and the
-/// report of kept messages.
-final class PeerClient extends TcpClient implements TlsSockets.Listener {
+/// One connection that this node opens. After the answer to its hello it receives only
+/// [PeerAnswers], unless it is the way back of an edge.
+final class PeerClient extends TcpClient implements SendingEnd, TlsSockets.Listener {
 
-    private static final int CONNECT_MILLIS = 1_000;
+    private static final Duration CONNECT = Duration.ofSeconds(1);
 
     /// The answer of a TLS server to a caller without TLS begins with this, where a frame has the
     /// upper half of its length.
@@ -39,16 +42,18 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
     private final LocalPeer self;
     private final Place place;
     private final CompletableFuture<LinkFrame> answer;
-    private final Runnable ended;
+    private volatile Runnable ended = () -> {};
 
-    /// The node that the other side's certificate is for, if it names one.
-    private volatile @Nullable String certified;
+    private final LinkFrame.Way way;
+    private final PeerAnswers answers = new PeerAnswers();
 
-    private volatile @Nullable Consumer<LinkFrame.Receipt> receipts;
+    /// Of a way back: the reader of the frames behind the welcome, once that is accepted.
+    private final CompletableFuture<Reader> reader = new CompletableFuture<>();
 
-    private volatile LinkFrame.@Nullable Kept kept;
+    private record Reader(Inbound inbound, Link.Receiver receiver) {}
 
-    private volatile AtomicLong receivedBytes = new AtomicLong();
+    /// The other side's, under TLS.
+    private volatile @Nullable X509Certificate certificate;
 
     /// The address of this node in the hello.
     private @Nullable PeerAddress own;
@@ -56,18 +61,25 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
     /// @param place what `host` and its port were found by
     /// @param ended called when the connection is over, from whichever side
     PeerClient(LocalPeer self, InetAddress host, Place place, Runnable ended) {
+        this(self, host, place, LinkFrame.Way.DIRECT, CONNECT);
+        this.ended = ended;
+    }
+
+    /// @param connect the limit for TCP's own handshake
+    PeerClient(LocalPeer self, InetAddress host, Place place, LinkFrame.Way way, Duration connect) {
         super(null, 0, host, place.port(), true);
         this.self = self;
         this.place = place;
-        this.ended = ended;
+        this.way = way;
         this.answer = new CompletableFuture<>();
         usePeerConnections(false);
         deferClientBinding(true);
-        socketConnectionTimeout(CONNECT_MILLIS);
+        socketConnectionTimeout((int) connect.toMillis());
         tcpNodelay(true);
         useLockToSend(false);
-        setBufferedOutputStreamSize(LinkFrame.MAX_BYTES + 4);
-        setBufferedInputStreamSize(256);
+        var isBack = way == LinkFrame.Way.BACK;
+        setBufferedOutputStreamSize((isBack ? LinkFrame.MAX_HELLO_BYTES : LinkFrame.MAX_BYTES) + 4);
+        setBufferedInputStreamSize(isBack ? LinkFrame.MAX_BYTES : 256);
         receiver(new Answer());
         self.tls().ifPresent(tls -> socketFactory(new TlsSockets(tls, this)));
         log(new NoopLogImpl());
@@ -91,13 +103,17 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
     }
 
     @Override
-    public void certified(InetSocketAddress other, String node) {
-        certified = node;
+    public void certified(InetSocketAddress other, X509Certificate shown) {
+        certificate = shown;
+    }
+
+    Optional<X509Certificate> certificate() {
+        return Optional.ofNullable(certificate);
     }
 
     /// Refuses an answer that does not come from the node `name`, or comes from a banned one.
-    private void demand(String name) throws Refused {
-        var objection = self.objection(name, certified);
+    private void demand(String name, Role role) throws Refused {
+        var objection = self.objection(name, role, certificate);
         if (objection.isPresent()) {
             throw new Refused(objection.get());
         }
@@ -112,7 +128,7 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
             start();
             var introduction = self.over(localAddress());
             own = introduction.address();
-            write(new LinkFrame.Hello(introduction, to).encode(LinkFrame.MAX_HELLO_BYTES));
+            write(new LinkFrame.Hello(introduction, to, way).encode(LinkFrame.MAX_HELLO_BYTES));
         } catch (Exception broken) {
             if (!answer.isCompletedExceptionally()) {
                 throw broken;
@@ -121,7 +137,7 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
         try {
             return switch (answer.get(nanos, TimeUnit.NANOSECONDS)) {
                 case LinkFrame.Welcome(var introduction) -> {
-                    demand(to.isEmpty() ? introduction.name() : to);
+                    demand(to.isEmpty() ? introduction.name() : to, introduction.role());
                     yield introduction;
                 }
                 case LinkFrame.Refusal(_, var why) -> throw new Refused(why);
@@ -145,23 +161,31 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
         return Objects.requireNonNull(own);
     }
 
-    /// Accepts receipts from now on. The listener is called by the thread that reads them.
-    void onReceipt(Consumer<LinkFrame.Receipt> listener) {
-        receipts = listener;
+    /// Runs `action` when the connection is over, or now if it is. It may run twice.
+    void onEnd(Runnable action) {
+        ended = action;
+        if (!isConnected()) {
+            action.run();
+        }
     }
 
-    /// The peer's answer to [LinkFrame#askForKept]. An earlier release sends none.
-    Optional<LinkFrame.Kept> kept() {
-        return Optional.ofNullable(kept);
+    /// The receiving end of a way back whose welcome was accepted.
+    Inbound receivingEnd(Inbound.Host host) {
+        return new Inbound(conn, self, host);
     }
 
-    /// Adds the bytes of all further answers to `counter`.
-    void countAnswers(AtomicLong counter) {
-        receivedBytes = counter;
+    /// Lets the frames behind the welcome of a way back pass.
+    void readWith(Inbound inbound, Link.Receiver receiver) {
+        reader.complete(new Reader(inbound, receiver));
     }
 
-    /// Sends an encoded frame.
-    void write(byte[] bytes) throws Exception {
+    @Override
+    public PeerAnswers answers() {
+        return answers;
+    }
+
+    @Override
+    public void write(byte[] bytes) throws Exception {
         if (!isConnected()) {
             throw new IOException("the connection to %s is gone".formatted(place));
         }
@@ -170,7 +194,9 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
 
     /// Unlike [#stop], never waits for a thread that is blocked in writing. A thread that is just
     /// about to begin is left alone: the next check catches it.
-    void abandon() {
+    @Override
+    public void abandon() {
+        reader.cancel(false);
         if (conn == null) {
             return;
         }
@@ -188,39 +214,40 @@ final class PeerClient extends TcpClient implements TlsSockets.Listener {
         ended.run();
     }
 
-    /// Allocates no more for what the other side claims than an answer may have.
     private final class Answer implements Receiver {
         @Override
         public void receive(Address from, byte[] bytes, int offset, int length) {}
 
         @Override
         public void receive(Address from, DataInput in, int length) throws IOException {
+            if (!answer.isDone()) {
+                readFirst(in, length);
+            } else if (way == LinkFrame.Way.BACK) {
+                readFromHub(in, length);
+            } else {
+                answers.read(in, length);
+            }
+        }
+
+        private void readFirst(DataInput in, int length) throws IOException {
             if (length >>> Short.SIZE == TLS_ALERT) {
                 answer.completeExceptionally(
                         new Refused(
                                 "it speaks TLS, and this node does not: peer.tls.* must be set at all nodes or at none"));
             }
-            var expecting = receipts;
-            if (answer.isDone() && expecting == null
-                    || length < 0
-                    || length > LinkFrame.MAX_HELLO_BYTES) {
-                throw new IOException("expected one answer to our hello");
-            }
-            var bytes = new byte[length];
-            in.readFully(bytes);
-            receivedBytes.addAndGet(Integer.BYTES + (long) length);
-            switch (LinkFrame.decode(bytes)) {
-                case Decoded.Value<LinkFrame>(LinkFrame.Receipt receipt) when expecting != null ->
-                        expecting.accept(receipt);
-                case Decoded.Value<LinkFrame>(LinkFrame.Kept report) when expecting != null ->
-                        kept = report;
-                case Decoded.Value<LinkFrame>(var frame) -> {
-                    if (!answer.complete(frame)) {
-                        throw new IOException("expected one answer to our hello");
-                    }
-                }
-                case Decoded.Malformed<LinkFrame> malformed ->
-                        throw new IOException("the answer makes no sense " + malformed);
+            answer.complete(PeerAnswers.readFrame(in, length));
+        }
+
+        private void readFromHub(DataInput in, int length) throws IOException {
+            var accepted = reader.join();
+            try {
+                accepted.inbound().read(in, length, accepted.receiver());
+            } catch (Inbound.Refused refused) {
+                LOG.warn("{} ends its link to the hub at {}: {}", self.name(), place, refused.why);
+                throw new IOException(refused);
+            } catch (RuntimeException ours) {
+                LOG.error("{} failed on a message from {}", self.name(), place, ours);
+                throw ours;
             }
         }
     }

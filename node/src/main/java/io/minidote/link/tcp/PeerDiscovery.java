@@ -4,10 +4,13 @@ import static io.minidote.link.LinkLog.LOG;
 
 import io.minidote.link.Link;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.PeerRelation;
 import io.minidote.link.Place;
+import io.minidote.link.Standing;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /// Names are looked up again and again: all the time while no peer is connected, and now and then
 /// otherwise, since other machines may stand behind them. Places of nodes that we hear are not
 /// asked. A slow answer may block this thread; no other thread waits for it.
+///
+/// An edge looks only for the edges of its site, while one may be missing, and ever more rarely. It
+/// asks a hub or an edge of another site only once.
 final class PeerDiscovery implements Runnable {
 
     private static final long ROUND_MILLIS = 500;
@@ -46,6 +52,9 @@ final class PeerDiscovery implements Runnable {
 
     /// The nodes that answered in the last round, by the place that was asked.
     private Map<Spot, String> answered = new HashMap<>();
+
+    /// At an edge: the nodes that have answered, and are not of its site.
+    private final Set<String> elsewhere = new HashSet<>();
 
     private final ArrayDeque<Place> rivals = new ArrayDeque<>();
     private List<PeerAddress> told;
@@ -101,10 +110,13 @@ final class PeerDiscovery implements Runnable {
         var round = 0L;
         try {
             do {
-                if (round++ % SELDOM == 0 || !peers.anyConnected()) {
+                if (self.role().isEdge()
+                        ? isDueAtEdge(round)
+                        : round % SELDOM == 0 || !peers.anyConnected()) {
                     look();
                     askFormer();
                 }
+                round++;
                 askRivals();
                 remember();
             } while (!closed.await(ROUND_MILLIS, TimeUnit.MILLISECONDS));
@@ -113,11 +125,26 @@ final class PeerDiscovery implements Runnable {
         }
     }
 
+    private boolean isDueAtEdge(long round) {
+        var longest =
+                Math.max(1, self.options().edgePace().longestPause().toMillis() / ROUND_MILLIS);
+        var isDue = round < longest ? Long.bitCount(round) <= 1 : round % longest == 0;
+        return isDue && !self.role().site().isEmpty() && mayLackNeighbour(self.standing().get());
+    }
+
+    /// A neighbour that is no member yet looks for this edge itself.
+    private boolean mayLackNeighbour(Standing standing) {
+        return !standing.members().contains(self.name())
+                || standing.edges().entrySet().stream()
+                        .anyMatch(edge ->
+                                edge.getValue().equals(self.role()) && !isKnown(edge.getKey()));
+    }
+
     private void look() throws InterruptedException {
         var answers = new HashMap<Spot, String>();
         for (var spot : spots()) {
             var before = answered.get(spot);
-            if (before != null && isKnown(before)) {
+            if (before != null && (isKnown(before) || elsewhere.contains(before))) {
                 answers.put(spot, before);
             } else {
                 var name = ask(spot);
@@ -137,7 +164,7 @@ final class PeerDiscovery implements Runnable {
         if (former.isEmpty()) {
             return;
         }
-        if (peers.all().stream().allMatch(Peer::connected)) {
+        if (peers.direct().allMatch(Peer::connected)) {
             former = Optional.empty();
             return;
         }
@@ -173,7 +200,14 @@ final class PeerDiscovery implements Runnable {
     /// Everywhere that is to be looked, as names stand for it now.
     private Set<Spot> spots() {
         var spots = new HashSet<Spot>();
-        for (var place : self.options().join()) {
+        var places = new ArrayList<>(self.options().join());
+        for (var address : self.options().peers()) {
+            if (self.role().isEdge()
+                    && peers.find(address.name()).filter(Peer::isRoleKnown).isEmpty()) {
+                places.add(address.place());
+            }
+        }
+        for (var place : places) {
             try {
                 for (var host : lookup.addresses(place.host())) {
                     if (spots.size() < self.options().maxPeers()) {
@@ -181,7 +215,7 @@ final class PeerDiscovery implements Runnable {
                     }
                 }
             } catch (IOException unknown) {
-                refusals.refused(place, "there is no host of that name now");
+                refused(place, "there is no host of that name now");
             }
         }
         return spots;
@@ -215,8 +249,12 @@ final class PeerDiscovery implements Runnable {
             var introduction = line.introduce("", ANSWER_NANOS);
             refusals.welcome(at);
             refusals.welcome(spot.place());
-            if (!self.is(introduction)) {
-                peers.learn(introduction.address())
+            if (self.options().relation(introduction.role()) != PeerRelation.DIRECT) {
+                elsewhere.add(introduction.name());
+                peers.find(introduction.name())
+                        .ifPresent(it -> peers.stated(it, introduction.role()));
+            } else if (!self.is(introduction)) {
+                peers.learn(introduction.address(), introduction.role())
                         .ifPresentOrElse(
                                 peer -> peer.reachability.met(line.own()),
                                 () ->
@@ -227,7 +265,7 @@ final class PeerDiscovery implements Runnable {
             }
             return introduction.name();
         } catch (PeerClient.Refused refused) {
-            refusals.refused(at, refused.why);
+            refused(at, refused.why);
         } catch (InterruptedException closing) {
             throw closing;
         } catch (Exception broken) {
@@ -236,6 +274,13 @@ final class PeerDiscovery implements Runnable {
             line.abandon();
         }
         return "";
+    }
+
+    /// At an edge, the place may be a hub's. Its [Uplink] reports those while they matter.
+    private void refused(Place place, String why) {
+        if (!self.role().isEdge() || why.contains(Refusals.NAME_IN_USE.formatted(self.name()))) {
+            refusals.refused(place, why);
+        }
     }
 
     /// Also called before the link closes, so that a short run loses no address.

@@ -10,6 +10,7 @@ import java.io.DataInput;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,11 +27,12 @@ import org.jgroups.util.DefaultThreadFactory;
 ///
 /// Connections are used one way: except for the answers to a hello and to pings, incoming
 /// connections are only read. So a stranger cannot take the place of a peer by giving its address.
-/// The thread that accepts connections reads nothing, so a silent caller can't block it.
+/// An edge's way back must show the certificate and the process of its first connection. The thread
+/// that accepts connections reads nothing, so a silent caller can't block it.
 final class PeerServer extends TcpServer {
 
-    /// Maximum time that a caller may stay connected without a hello.
-    private static final long HELLO_NANOS = 2_000_000_000L;
+    /// A frame for an edge up to this length leaves in one piece with its length.
+    private static final int OUTPUT_BYTES = 16 << 10;
 
     /// How many may be connected without a hello; one more, and the oldest has to go.
     private static final int MAX_WITHOUT_HELLO = 64;
@@ -70,7 +72,7 @@ final class PeerServer extends TcpServer {
         usePeerConnections(false);
         tcpNodelay(true);
         setBufferedInputStreamSize(LinkFrame.MAX_BYTES);
-        setBufferedOutputStreamSize(LinkFrame.MAX_HELLO_BYTES + 4);
+        setBufferedOutputStreamSize(OUTPUT_BYTES);
         setLogAcceptError(false);
         // What is worth saying about a connection is said by this class, once.
         log(new NoopLogImpl());
@@ -101,12 +103,13 @@ final class PeerServer extends TcpServer {
                     }
 
                     @Override
-                    public void certified(InetSocketAddress from, String node) throws IOException {
+                    public void certified(InetSocketAddress from, X509Certificate certificate)
+                            throws IOException {
                         var inbound = inbounds.get(new IpAddress(from));
                         if (inbound == null) {
                             throw new IOException("closed");
                         }
-                        inbound.certified(node);
+                        inbound.certified(certificate);
                     }
                 });
     }
@@ -169,9 +172,10 @@ final class PeerServer extends TcpServer {
     /// Refuses callers that have been connected for too long without a hello.
     void watch() {
         var now = System.nanoTime();
+        var limit = self.options().edgePace().handshake();
         inbounds.forEach((from, inbound) -> {
-            if (!inbound.introduced() && now - inbound.openedAt > HELLO_NANOS) {
-                turnAway(from, "no hello within 2 s");
+            if (!inbound.introduced() && now - inbound.openedAt > limit.toNanos()) {
+                turnAway(from, "no hello within %d s".formatted(limit.toSeconds()));
             }
         });
     }

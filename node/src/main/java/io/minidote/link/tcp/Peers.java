@@ -1,8 +1,12 @@
 package io.minidote.link.tcp;
 
+import io.minidote.broadcast.Role;
 import io.minidote.link.Link;
+import io.minidote.link.LinkOptions;
 import io.minidote.link.PeerAddress;
+import io.minidote.link.PeerRelation;
 import io.minidote.link.Place;
+import io.minidote.link.Standing;
 import io.minidote.link.Unreachable;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /// All nodes a link knows, by name: the configured ones, for good, and learnt ones, up to
 /// `limit.peers` together.
@@ -21,6 +26,9 @@ import java.util.function.Consumer;
 /// disappears everywhere once each node has forgotten it.
 final class Peers {
 
+    /// A node that this one hears.
+    record Heard(PeerAddress address, Role role) {}
+
     private final LocalPeer self;
     private final Link.Receiver receiver;
     private final Consumer<Peer> begin;
@@ -29,11 +37,14 @@ final class Peers {
 
     /// The addresses of all nodes that we hear, by name. Another list only if another node is heard
     /// or has moved: each peer is told then, and compares nothing but the list's identity.
-    private volatile List<PeerAddress> heard = List.of();
+    private volatile List<Heard> heard = List.of();
+
+    /// Whether a hub has refused this edge as banned since its last uplink.
+    volatile boolean isBannedByHub;
 
     private volatile boolean isExpelled;
 
-    /// @param begin starts to talk to a new peer
+    /// @param begin starts to talk to a new peer, or follows a change of its role
     /// @param end ends that
     Peers(LocalPeer self, Link.Receiver receiver, Consumer<Peer> begin, Consumer<Peer> end) {
         this.self = self;
@@ -64,15 +75,21 @@ final class Peers {
         return Optional.ofNullable(byName.get(name));
     }
 
+    /// The peers that this node calls, and that call back.
+    Stream<Peer> direct() {
+        return byName.values().stream().filter(Peer::isDirect);
+    }
+
     boolean anyConnected() {
-        return byName.values().stream().anyMatch(Peer::connected);
+        return direct().anyMatch(Peer::connected);
     }
 
     /// The peer of this name, which is not our own, known from now on if it was not; nothing if
     /// there is no room.
-    Optional<Peer> learn(PeerAddress address) {
+    Optional<Peer> learn(PeerAddress address, Role role) {
         var known = byName.get(address.name());
         if (known != null) {
+            stated(known, role);
             known.hint(address);
             return Optional.of(known);
         }
@@ -81,11 +98,41 @@ final class Peers {
                 return Optional.empty();
             }
             var fresh = Peer.learnt(address, self.options(), receiver);
+            fresh.stated(role);
             var sooner = byName.putIfAbsent(address.name(), fresh);
             if (sooner == null) {
                 begin.accept(fresh);
             }
             return Optional.of(sooner == null ? fresh : sooner);
+        }
+    }
+
+    void stated(Peer peer, Role role) {
+        if (peer.stated(role)) {
+            begin.accept(peer);
+        }
+    }
+
+    /// Makes a connection the one on which a peer is heard.
+    ///
+    /// @return its pair, between an edge and a hub
+    /// @throws Inbound.Refused if another process is heard under that name
+    Optional<ConnectionPair> opened(Peer peer, Inbound inbound, Introduction introduction) {
+        var pair =
+                self.options().relation(introduction.role()) == PeerRelation.UPLINK
+                        ? Optional.of(new ConnectionPair(self, peer, introduction, inbound))
+                        : Optional.<ConnectionPair>empty();
+        peer.opened(inbound, introduction, pair);
+        begin.accept(peer);
+        return pair;
+    }
+
+    /// Takes the roles of the members, so that no edge is called by mistake.
+    void takeRoles(Standing standing) {
+        for (var peer : byName.values()) {
+            if (peer.recorded(standing.role(peer.name))) {
+                begin.accept(peer);
+            }
         }
     }
 
@@ -145,10 +192,9 @@ final class Peers {
     }
 
     /// Silence makes no noise: to be called from time to time.
-    void watch() {
-        var now = new ArrayList<PeerAddress>();
-        var standing = self.standing().get();
-        var isRefused = false;
+    void watch(Standing standing) {
+        takeRoles(standing);
+        var isRefused = isBannedByHub && !standing.members().isEmpty();
         var hasMember = false;
         for (var peer : byName.values()) {
             peer.ban(standing.banned().contains(peer.name));
@@ -157,16 +203,29 @@ final class Peers {
                 hasMember |= peer.connected();
             }
             peer.watch(standing.members().isEmpty() || standing.members().contains(peer.name));
-            peer.heardAt().ifPresent(now::add);
+            peer.pair().ifPresent(pair -> pair.watch(standing));
         }
         isExpelled = isRefused && !hasMember;
+        var now = listHeard();
         if (!now.equals(heard)) {
             heard = List.copyOf(now);
         }
     }
 
-    /// The addresses of all nodes that were heard at the last [#watch].
-    List<PeerAddress> heard() {
+    /// The hubs and the edges with a site that are heard now.
+    List<Heard> listHeard() {
+        var now = new ArrayList<Heard>();
+        for (var peer : byName.values()) {
+            var role = peer.role();
+            if (LinkOptions.listens(role)) {
+                peer.heardAt().ifPresent(address -> now.add(new Heard(address, role)));
+            }
+        }
+        return now;
+    }
+
+    /// The same as of the last [#watch].
+    List<Heard> heard() {
         return heard;
     }
 
@@ -175,8 +234,11 @@ final class Peers {
         return isExpelled;
     }
 
-    /// Everything that was learnt, by name.
+    /// The learnt addresses that this node may call, by name.
     List<PeerAddress> learnt() {
-        return byName.values().stream().flatMap(peer -> peer.learnt().stream()).toList();
+        return byName.values().stream()
+                .filter(peer -> peer.isDirect() || !peer.role().isEdge())
+                .flatMap(peer -> peer.learnt().stream())
+                .toList();
     }
 }

@@ -7,6 +7,7 @@ import io.minidote.link.Place;
 import io.minidote.link.Unreachable;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -81,12 +82,14 @@ final class Reachability {
         }
     }
 
-    private static String why(Exception cause) {
+    static String why(Exception cause) {
         return switch (cause) {
             case UnknownHostException _ -> "no host has that name";
             case NoRouteToHostException _ -> "no route to the host";
             case ConnectException _ -> "connection refused";
             case SocketTimeoutException _ -> "timeout";
+            case SocketException failed when "Network is unreachable".equals(failed.getMessage()) ->
+                    "the network is unreachable";
             default -> "no node answers";
         };
     }

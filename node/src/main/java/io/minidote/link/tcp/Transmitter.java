@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /// Writes to one connection, from its welcome to its end: takes the peer's messages as fast as the
 /// window and `peer.max-rate` allow, and compresses them where that pays.
 ///
-/// A peer without the extended frames has no window and no compression.
+/// A peer without the extended frames has no window and no compression. The link of an edge is
+/// *quiet*: it asks for receipts only after data, and not after reports or beats.
 final class Transmitter implements AutoCloseable {
 
     private static final long SECOND = 1_000_000_000L;
@@ -47,10 +48,11 @@ final class Transmitter implements AutoCloseable {
     /// The length before each frame.
     private static final int PREFIX = 4;
 
-    private final PeerClient line;
+    private final SendingEnd line;
     private final Peer peer;
     private final LineOptions options;
     private final boolean isExtended;
+    private final boolean isQuiet;
     private final Lanes lanes;
     private final FlowWindow window = new FlowWindow(System.nanoTime());
     private final PackingAllowance allowance = new PackingAllowance(System.nanoTime());
@@ -68,19 +70,29 @@ final class Transmitter implements AutoCloseable {
     /// follows the peer's report. Only small urgent messages are sent before.
     private boolean hasResumed;
 
+    /// Of a quiet link: the queue's count at the last frame, and whether data has followed the last
+    /// ping.
+    private long takenData;
+
+    private boolean hasUnpinged;
+
+    private volatile boolean isReceiptDemanded;
     private volatile boolean hasReceipt;
     private volatile boolean isAccepted;
     private volatile long unfinishedBytes;
     private Zstd.@Nullable Packer packer;
 
-    Transmitter(PeerClient line, Peer peer, LineOptions options, boolean isExtended) {
+    Transmitter(
+            SendingEnd line, Peer peer, LineOptions options, boolean isExtended, boolean isQuiet) {
         this.line = line;
         this.peer = peer;
         this.options = options;
         this.isExtended = isExtended;
+        this.isQuiet = isQuiet;
+        takenData = peer.sendQueue.takenData();
         lanes = new Lanes(peer.sendQueue, peer.unconfirmed, isExtended);
         if (isExtended) {
-            line.onReceipt(this::received);
+            line.answers().onReceipt(this::received);
         } else {
             resume();
         }
@@ -95,7 +107,7 @@ final class Transmitter implements AutoCloseable {
 
     private void resume() {
         hasResumed = true;
-        line.kept().ifPresentOrElse(lanes::resume, peer.unconfirmed::clear);
+        line.answers().kept().ifPresentOrElse(lanes::resume, peer.unconfirmed::clear);
     }
 
     private void received(LinkFrame.Receipt receipt) {
@@ -124,8 +136,14 @@ final class Transmitter implements AutoCloseable {
         var room = hasResumed ? room(early) : Lanes.Room.URGENT_MESSAGES;
         var frame = lanes.next(room, frameSize());
         if (frame.isEmpty()) {
-            lanes.await(room, early > 0 ? Math.min(early, nanos) : nanos);
+            var longest = hasUnpinged ? Math.min(SECOND / 2, nanos) : nanos;
+            lanes.await(room, early > 0 ? Math.min(early, longest) : longest);
             return false;
+        }
+        if (isQuiet) {
+            var taken = peer.sendQueue.takenData();
+            hasUnpinged |= taken != takenData || frame.get() instanceof LinkFrame.Piece;
+            takenData = taken;
         }
         unfinishedBytes = lanes.unfinishedBytes();
         switch (frame.get()) {
@@ -151,11 +169,28 @@ final class Transmitter implements AutoCloseable {
 
     private void pingIfDue(long now) throws Exception {
         var asks = pays(now) && Zstd.isAvailable();
-        if (window.wantsPing(now) || asks != hasAsked) {
+        var isDue =
+                isQuiet
+                        ? window.wantsPing(now, hasUnpinged ? SECOND : Long.MAX_VALUE)
+                        : window.wantsPing(now);
+        if (isDue || isReceiptDemanded || asks != hasAsked) {
+            isReceiptDemanded = false;
+            hasUnpinged = false;
             hasAsked = asks;
             window.pinging(System.nanoTime());
             say(new LinkFrame.Ping(asks), 1);
         }
+    }
+
+    /// Causes a ping; any thread may call it.
+    void demandReceipt() {
+        isReceiptDemanded = true;
+        peer.sendQueue.nudge();
+    }
+
+    /// Any thread may read its measurements.
+    FlowWindow window() {
+        return window;
     }
 
     private boolean pays(long now) {

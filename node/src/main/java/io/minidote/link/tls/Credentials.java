@@ -34,6 +34,7 @@ import java.util.TreeMap;
 import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 
@@ -41,7 +42,8 @@ import javax.net.ssl.X509TrustManager;
 /// `redis.tls.…` as they were read at one moment.
 ///
 /// Those of `peer.tls.…` are checked as a peer would check them, so a node that every peer would
-/// refuse does not start.
+/// refuse does not start. Only the dates of an edge's certificate don't count for that: an edge
+/// serves after every start, and its clock may be wrong.
 public final class Credentials {
 
     /// The most that is read of one file.
@@ -137,7 +139,10 @@ public final class Credentials {
         own = chain.getFirst();
         shortest = firstToEnd(chain);
         ends.put(certificate.setting(), end(shortest));
-        demandValid(certificate, own);
+        var isEdge = node().filter(node -> node.role().isEdge()).isPresent();
+        if (!isEdge) {
+            demandValid(certificate, own);
+        }
         var key = key(contents.get(1), own);
         identity = new KeyStore.PrivateKeyEntry(key, chain.toArray(X509Certificate[]::new));
         try {
@@ -154,11 +159,12 @@ public final class Credentials {
             } else {
                 var authorities = certificates(contents.get(2));
                 ends.put(contents.get(2).setting(), end(firstToEnd(authorities)));
-                var trust = trust(authorities);
+                var trust = isEdge ? new EdgeTrust(authorities, Instant::now) : trust(authorities);
                 if (isPeer) {
-                    demandBelievable(certificate, chain, contents.get(2), trust);
+                    var ofOwn = isEdge ? new EdgeTrust(authorities, () -> Instant.EPOCH) : trust;
+                    demandBelievable(certificate, chain, contents.get(2), ofOwn);
                 }
-                context.init(keyManagers.getKeyManagers(), trust.getTrustManagers(), null);
+                context.init(keyManagers.getKeyManagers(), new TrustManager[] {trust}, null);
             }
         } catch (IOException | GeneralSecurityException failed) {
             throw unusable(failed);
@@ -198,7 +204,7 @@ public final class Credentials {
         return contents;
     }
 
-    private static TrustManagerFactory trust(List<X509Certificate> trusted)
+    private static X509TrustManager trust(List<X509Certificate> trusted)
             throws IOException, GeneralSecurityException {
         var authorities = KeyStore.getInstance("PKCS12");
         authorities.load(null, PASSWORD);
@@ -207,7 +213,7 @@ public final class Credentials {
         }
         var trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
         trust.init(authorities);
-        return trust;
+        return (X509TrustManager) trust.getTrustManagers()[0];
     }
 
     /// What a client without a certificate needs to call a server.
@@ -217,7 +223,7 @@ public final class Credentials {
         try {
             var context = SSLContext.getInstance("TLS");
             var trust = trust(certificates(Content.read(setting, ca)));
-            context.init(null, trust.getTrustManagers(), null);
+            context.init(null, new TrustManager[] {trust}, null);
             return context;
         } catch (IOException | GeneralSecurityException failed) {
             throw unusable(failed);
@@ -230,8 +236,7 @@ public final class Credentials {
         var chain = certificates(Content.read(setting, certificate));
         try {
             var trust = trust(certificates(Content.read(caSetting, ca)));
-            ((X509TrustManager) trust.getTrustManagers()[0])
-                    .checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
+            trust.checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
             return true;
         } catch (CertificateException _) {
             return false;
@@ -255,8 +260,8 @@ public final class Credentials {
     }
 
     /// The node that the certificate is for; empty if it names none.
-    Optional<String> node() {
-        return NodeName.of(own);
+    Optional<CertifiedNode> node() {
+        return CertifiedNode.of(own);
     }
 
     /// Whether the files are still what they were when these were read.
@@ -382,25 +387,18 @@ public final class Credentials {
     /// Refuses what every peer with the same authorities would refuse. A node is called by some of
     /// its peers and calls others: it must be good for both.
     private static void demandBelievable(
-            Content from,
-            List<X509Certificate> chain,
-            Content authorities,
-            TrustManagerFactory trust)
+            Content from, List<X509Certificate> chain, Content authorities, X509TrustManager peer)
             throws UnusableTls {
         var certificates = chain.toArray(X509Certificate[]::new);
-        for (var manager : trust.getTrustManagers()) {
-            if (manager instanceof X509TrustManager peer) {
-                try {
-                    peer.checkServerTrusted(certificates, "UNKNOWN");
-                    peer.checkClientTrusted(certificates, "UNKNOWN");
-                } catch (CertificateException refused) {
-                    throw from.unusable(
-                            "the certificate of %s would be refused by every peer that trusts what is in peer.tls.ca, '%s': %s",
-                            chain.getFirst().getSubjectX500Principal(),
-                            authorities.path(),
-                            Tls.why(refused));
-                }
-            }
+        try {
+            peer.checkServerTrusted(certificates, "UNKNOWN");
+            peer.checkClientTrusted(certificates, "UNKNOWN");
+        } catch (CertificateException refused) {
+            throw from.unusable(
+                    "the certificate of %s would be refused by every peer that trusts what is in peer.tls.ca, '%s': %s",
+                    chain.getFirst().getSubjectX500Principal(),
+                    authorities.path(),
+                    Tls.why(refused));
         }
     }
 }

@@ -3,6 +3,7 @@ package io.minidote.link.tls;
 import static io.minidote.link.LinkLog.LOG;
 
 import io.minidote.base.Excerpt;
+import io.minidote.broadcast.Role;
 import io.minidote.link.TlsFiles;
 import io.minidote.link.UnusableTls;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ public final class Tls {
     private static final String REDIS_CERTIFICATE = "redis.tls.certificate";
 
     private final String self;
+    private final Role role;
     private final String others;
     private final Credentials.Files files;
 
@@ -39,12 +41,18 @@ public final class Tls {
     /// When the log may warn again that the certificate ends.
     private Instant nextWarning = Instant.MIN;
 
+    /// For the peers of a hub.
     public Tls(String self, TlsFiles files) {
-        this(self, "its peers", Credentials.Files.of(files));
+        this(self, Role.HUB, files);
     }
 
-    private Tls(String self, String others, Credentials.Files files) {
+    public Tls(String self, Role role, TlsFiles files) {
+        this(self, role, "its peers", Credentials.Files.of(files));
+    }
+
+    private Tls(String self, Role role, String others, Credentials.Files files) {
         this.self = self;
+        this.role = role;
         this.others = others;
         this.files = files;
     }
@@ -55,7 +63,11 @@ public final class Tls {
     /// @param ca the authorities of clients' certificates, if they need one
     public static Tls ofClients(
             String self, String prefix, Path certificate, Path key, Optional<Path> ca) {
-        return new Tls(self, "clients", new Credentials.Files(prefix, certificate, key, ca, false));
+        return new Tls(
+                self,
+                Role.HUB,
+                "clients",
+                new Credentials.Files(prefix, certificate, key, ca, false));
     }
 
     /// What a client needs to call a node.
@@ -94,10 +106,15 @@ public final class Tls {
     public void read() throws UnusableTls {
         var read = Credentials.read(files);
         var node = read.node();
-        if (files.isPeer() && node.isPresent() && !node.get().equals(self)) {
+        if (files.isPeer() && node.isPresent() && !node.get().name().equals(self)) {
             throw new UnusableTls(
                     "peer.tls.certificate is '%s': it is for the node '%s', but node.name is '%s'"
-                            .formatted(files.certificate(), node.get(), self));
+                            .formatted(files.certificate(), node.get().name(), self));
+        }
+        if (files.isPeer() && node.isPresent() && !node.get().role().equals(role)) {
+            throw new UnusableTls(
+                    "peer.tls.certificate is '%s': it is for %s, but node.role and node.site make this node %s"
+                            .formatted(files.certificate(), node.get().role(), role));
         }
         if (files.isPeer() && node.isEmpty()) {
             LOG.info(

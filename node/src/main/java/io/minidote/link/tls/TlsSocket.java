@@ -94,10 +94,8 @@ final class TlsSocket extends Socket {
         }
 
         private void identify() throws IOException {
-            var node = NodeName.of((X509Certificate) inside.getSession().getPeerCertificates()[0]);
-            if (node.isPresent()) {
-                listener.certified((InetSocketAddress) getRemoteSocketAddress(), node.get());
-            }
+            var shown = (X509Certificate) inside.getSession().getPeerCertificates()[0];
+            listener.certified((InetSocketAddress) getRemoteSocketAddress(), shown);
             isIdentified = true;
         }
 

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.security.cert.X509Certificate;
 import org.jgroups.util.DefaultSocketFactory;
 
 /// Has JGroups make its connections of [TlsSocket]s.
@@ -15,8 +16,8 @@ public final class TlsSockets extends DefaultSocketFactory {
         /// TLS has failed. Not called if the connection only ended.
         void broken(InetSocketAddress other, String why);
 
-        /// The certificate of the other side is for one node. Called before any byte is handed on.
-        void certified(InetSocketAddress other, String node) throws IOException;
+        /// The other side has shown an accepted certificate. Called before any byte is handed on.
+        void certified(InetSocketAddress other, X509Certificate certificate) throws IOException;
     }
 
     private final Tls tls;

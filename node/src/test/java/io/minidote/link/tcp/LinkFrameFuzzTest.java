@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.broadcast.Role;
 import io.minidote.codec.Seal;
 import io.minidote.fuzz.FuzzTarget;
 import io.minidote.link.PeerAddress;
@@ -34,13 +35,16 @@ class LinkFrameFuzzTest extends FuzzTarget {
     /// What of a frame is shown to people, in logs and in the status.
     private static void presentableParts(LinkFrame frame) {
         switch (frame) {
-            case LinkFrame.Hello(var from, var to) -> {
+            case LinkFrame.Hello(var from, var to, _) -> {
                 presentable(from.address().toString());
+                presentable(from.role().toString());
                 presentable(to);
             }
             case LinkFrame.Welcome(var from) -> presentable(from.address().toString());
             case LinkFrame.Refusal(_, var why) -> presentable(why);
             case LinkFrame.Known(var addresses) ->
+                    addresses.forEach(address -> presentable(address.toString()));
+            case LinkFrame.Neighbours(var addresses) ->
                     addresses.forEach(address -> presentable(address.toString()));
             case LinkFrame.Foreign _,
                     LinkFrame.Beat _,
@@ -62,7 +66,10 @@ class LinkFrameFuzzTest extends FuzzTarget {
         seeds.put("hello-to-b", bytes(new LinkFrame.Hello(a, "b")));
         seeds.put("hello-to-whoever-is-there", bytes(new LinkFrame.Hello(a, "")));
         seeds.put("hello-to-two-lines", bytes(new LinkFrame.Hello(a, "b\nERROR not at all")));
-        seeds.put("hello-of-version-4", bytes(new LinkFrame.Foreign(4)));
+        seeds.put("hello-of-version-5", bytes(new LinkFrame.Foreign(5)));
+        var edge = a.as(Role.edge("shop"));
+        seeds.put("hello-of-an-edge", bytes(new LinkFrame.Hello(edge, "b", LinkFrame.Way.BACK)));
+        seeds.put("neighbours", bytes(new LinkFrame.Neighbours(List.of(b))));
         seeds.put("welcome", bytes(new LinkFrame.Welcome(a)));
         seeds.put("refusal", bytes(new LinkFrame.Refusal(2, "not in this cluster")));
         seeds.put("addresses", bytes(new LinkFrame.Known(List.of(a.address(), b))));

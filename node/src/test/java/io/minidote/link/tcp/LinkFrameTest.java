@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
+import io.minidote.broadcast.Role;
 import io.minidote.codec.Seal;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.Priority;
@@ -74,6 +75,24 @@ class LinkFrameTest {
                 });
         var tooLong = new LinkFrame.Packed(LinkFrame.MAX_BYTES + 1, Bytes.of("z"));
         assertThat(LinkFrame.decode(tooLong.encode(0))).isInstanceOf(Decoded.Malformed.class);
+    }
+
+    @Test
+    void theFramesOfEdgesKeepTheirKindsAndContent() {
+        var version4 = "4d494e49444f54450004010203040506070800000000000000c10161033a3a31f93c";
+        Map.of(
+                        "01" + version4 + "0173016202",
+                        new LinkFrame.Hello(A.as(Role.edge("s")), "b", LinkFrame.Way.BACK),
+                        "05" + version4 + "00",
+                        new LinkFrame.Welcome(A.as(Role.edge(""))),
+                        "0e010161033a3a31f93c",
+                        new LinkFrame.Neighbours(List.of(A.address())))
+                .forEach((hex, frame) -> {
+                    assertThat(HexFormat.of().formatHex(frame.encode(0)).substring(8))
+                            .isEqualTo(hex);
+                    assertThat(LinkFrame.decode(frame.encode(0)))
+                            .isEqualTo(new Decoded.Value<>(frame));
+                });
     }
 
     @Test

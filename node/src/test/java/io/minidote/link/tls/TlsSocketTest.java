@@ -11,6 +11,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,8 +44,8 @@ class TlsSocketTest {
                             }
 
                             @Override
-                            public void certified(InetSocketAddress other, String node) {
-                                fail("the certificate names no node, but was taken for " + node);
+                            public void certified(InetSocketAddress other, X509Certificate shown) {
+                                assertThat(CertifiedNode.of(shown)).isEmpty();
                             }
                         });
     }

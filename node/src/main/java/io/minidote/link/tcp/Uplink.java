@@ -1,0 +1,360 @@
+package io.minidote.link.tcp;
+
+import static io.minidote.link.LinkLog.LOG;
+
+import io.minidote.link.Link;
+import io.minidote.link.PeerAddress;
+import io.minidote.link.Place;
+import io.minidote.link.Standing;
+import io.minidote.link.Unreachable;
+import io.minidote.link.UplinkStatus;
+import io.minidote.link.tcp.HubChoice.Candidate;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NoRouteToHostException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps an edge connected to one hub: calls the hubs in rounds, opens both connections to the
+/// first that takes it, and sends on them until they end. It has a thread of its own.
+final class Uplink implements Runnable {
+
+    /// An uplink that ends sooner counts as a failed call.
+    private static final Duration LASTING = Duration.ofSeconds(1);
+
+    /// The rest between two rounds, however long they take.
+    private static final Duration REST = Duration.ofMillis(50);
+
+    /// A handshake has this many round trips, and TCP's own is the first.
+    private static final int ROUND_TRIPS = 3;
+
+    /// The beginning of the refusal by a release without edges.
+    private static final String EARLIER_RELEASE =
+            "it speaks version %d of the peer protocol".formatted(LinkFrame.EDGE_VERSION);
+
+    private enum Outcome {
+        /// The next address is worth a call.
+        PASSED,
+
+        /// The hub was the uplink, or it hears another process with this edge's name. Another hub
+        /// would not know of that process.
+        ENDS_ROUND,
+
+        /// The line works again, and the last uplink was called before that.
+        REPEATS_ROUND
+    }
+
+    private final LocalPeer self;
+    private final Peers peers;
+    private final Lookup lookup;
+    private final Refusals refusals;
+    private final Inbound.Host host;
+    private final Link.Receiver receiver;
+    private final HubChoice choice;
+    private final Duration connectLimit;
+    private final Semaphore wake = new Semaphore(0);
+
+    /// The nodes that have answered at the addresses of `join`.
+    private final Map<InetSocketAddress, Introduction> met = new HashMap<>();
+
+    /// The failures of this outage, by address, and the places that have refused.
+    private final Map<String, Unreachable> failures = new ConcurrentSkipListMap<>();
+
+    private final Set<Place> refusing = new HashSet<>();
+
+    private long offlineSince = System.nanoTime();
+
+    /// Whether this round repeats the one before.
+    private boolean isRepetition;
+
+    /// Whether the machine of the last uplink has not answered in this round.
+    private boolean isLastSilent;
+
+    /// The connection whose handshake is running.
+    private volatile @Nullable PeerClient calling;
+
+    /// The uplink, or the last one.
+    private volatile @Nullable Peer hub;
+
+    /// As of the last [#watch].
+    private Set<String> cuts = Set.of();
+
+    private volatile boolean isClosed;
+
+    Uplink(
+            LocalPeer self,
+            Peers peers,
+            Lookup lookup,
+            Refusals refusals,
+            Inbound.Host host,
+            Link.Receiver receiver) {
+        this.self = self;
+        this.peers = peers;
+        this.lookup = lookup;
+        this.refusals = refusals;
+        this.host = host;
+        this.receiver = receiver;
+        choice = new HubChoice(self);
+        connectLimit = self.options().edgePace().handshake().dividedBy(ROUND_TRIPS);
+    }
+
+    @Override
+    public void run() {
+        try {
+            while (!isClosed) {
+                var began = System.nanoTime();
+                isRepetition = round() == Outcome.REPEATS_ROUND;
+                if (!isRepetition) {
+                    pause(Math.max(began - offlineSince, 0) + offlineSince);
+                }
+            }
+        } catch (InterruptedException closing) {
+            LOG.debug("{}: the uplink was interrupted", self.name());
+        }
+    }
+
+    /// @param from the beginning of the round, or the end of its uplink
+    private void pause(long from) throws InterruptedException {
+        var now = System.nanoTime();
+        var outage = Duration.ofNanos(now - offlineSince);
+        var longest = self.options().edgePace().longestPause();
+        var pause = HubChoice.pause(outage, longest, ThreadLocalRandom.current());
+        var left = Math.max(REST.toNanos(), pause.toNanos() - (now - from));
+        var _ = wake.tryAcquire(left, TimeUnit.NANOSECONDS);
+        wake.drainPermits();
+    }
+
+    /// Learnt addresses get the time of one silent call, so they delay the next round little.
+    private Outcome round() throws InterruptedException {
+        isLastSilent = false;
+        var first = callEach(choice.preferred(), Long.MAX_VALUE);
+        return first != Outcome.PASSED
+                ? first
+                : callEach(choice.others(peers.learnt()), connectLimit.toNanos());
+    }
+
+    /// @param nanos no call begins after this time
+    private Outcome callEach(List<Candidate> candidates, long nanos) throws InterruptedException {
+        var began = System.nanoTime();
+        for (var candidate : candidates) {
+            if (System.nanoTime() - began >= nanos) {
+                break;
+            }
+            for (var address : addresses(candidate)) {
+                var outcome = call(candidate, address);
+                if (outcome != Outcome.PASSED) {
+                    return outcome;
+                }
+            }
+        }
+        return Outcome.PASSED;
+    }
+
+    /// The addresses of a candidate, without those of edges and of hubs that are ruled out.
+    private List<InetAddress> addresses(Candidate candidate) {
+        var standing = self.standing().get();
+        var isEdge = peers.find(candidate.name()).filter(it -> it.role().isEdge()).isPresent();
+        if (isClosed || isEdge || !standing.allowsUplink(candidate.name())) {
+            return List.of();
+        }
+        try {
+            return lookup.addresses(candidate.place().host()).stream()
+                    .filter(address -> mayBeHub(met.get(socket(candidate, address)), standing))
+                    .toList();
+        } catch (IOException unknown) {
+            failed(candidate, unknown);
+            return List.of();
+        }
+    }
+
+    private static InetSocketAddress socket(Candidate candidate, InetAddress address) {
+        return new InetSocketAddress(address, candidate.place().port());
+    }
+
+    private static boolean mayBeHub(@Nullable Introduction node, Standing standing) {
+        return node == null || !node.role().isEdge() && standing.allowsUplink(node.name());
+    }
+
+    private Outcome call(Candidate candidate, InetAddress address) throws InterruptedException {
+        var out = client(candidate, address, LinkFrame.Way.OUT);
+        try {
+            var answer = introduce(out, candidate.name());
+            if (candidate.name().isEmpty()) {
+                remember(socket(candidate, address), answer);
+            }
+            if (!mayBeHub(answer, self.standing().get())) {
+                peers.find(answer.name()).ifPresent(peer -> peers.stated(peer, answer.role()));
+                failures.remove(candidate.place().toString());
+                return Outcome.PASSED;
+            }
+            if (isLastSilent && !isRepetition) {
+                return Outcome.REPEATS_ROUND;
+            }
+            link(candidate, out, client(candidate, address, LinkFrame.Way.BACK), answer);
+            return Outcome.ENDS_ROUND;
+        } catch (InterruptedException closing) {
+            throw closing;
+        } catch (PeerClient.Refused refused) {
+            return refused(candidate.place(), refused.why);
+        } catch (Inbound.Refused refused) {
+            return refused(candidate.place(), refused.why);
+        } catch (Exception broken) {
+            failed(candidate, broken);
+            return Outcome.PASSED;
+        } finally {
+            out.abandon();
+        }
+    }
+
+    private void remember(InetSocketAddress at, Introduction node) {
+        if (met.size() >= self.options().maxPeers()) {
+            met.clear();
+        }
+        met.put(at, node);
+    }
+
+    private PeerClient client(Candidate candidate, InetAddress address, LinkFrame.Way way) {
+        return new PeerClient(self, address, candidate.place(), way, connectLimit);
+    }
+
+    private Introduction introduce(PeerClient line, String to) throws Exception {
+        calling = line;
+        try {
+            return line.introduce(to, self.options().edgePace().handshake().toNanos());
+        } finally {
+            calling = null;
+        }
+    }
+
+    /// Opens the way back, and returns when the uplink has ended.
+    private void link(Candidate candidate, PeerClient out, PeerClient back, Introduction answer)
+            throws Exception {
+        try {
+            var again = introduce(back, answer.name());
+            if (again.process() != answer.process()
+                    || !back.certificate().equals(out.certificate())) {
+                throw new PeerClient.Refused(
+                        "two connections to this address have reached different processes");
+            }
+            var peer =
+                    peers.learn(answer.address(), answer.role())
+                            .orElseThrow(() ->
+                                    new PeerClient.Refused("limit.peers has no room for this hub"));
+            var inbound = back.receivingEnd(host);
+            var pair = peers.opened(peer, inbound, answer).orElseThrow();
+            pair.complete(out);
+            out.onEnd(pair::end);
+            back.onEnd(pair::end);
+            succeeded(peer);
+            var began = System.nanoTime();
+            back.readWith(inbound, receiver);
+            pair.send(peers);
+            peer.closed(inbound);
+            var hasLasted = System.nanoTime() - began >= LASTING.toNanos();
+            choice.ended(candidate, hasLasted);
+            offlineSince = hasLasted ? System.nanoTime() : offlineSince;
+        } finally {
+            back.abandon();
+        }
+    }
+
+    private void succeeded(Peer peer) {
+        hub = peer;
+        peer.isDown = false;
+        peers.isBannedByHub = false;
+        failures.clear();
+        refusing.forEach(refusals::welcome);
+        refusing.clear();
+    }
+
+    private Outcome refused(Place place, String why) {
+        failures.remove(place.toString());
+        refusing.add(place);
+        refusals.refused(
+                place,
+                why.startsWith(EARLIER_RELEASE)
+                        ? "its release has no edges: upgrade all hubs first"
+                        : why);
+        if (why.equals(Refusals.BANNED.formatted(self.name()))) {
+            peers.isBannedByHub = true;
+        }
+        var isInUse = why.startsWith(Refusals.NAME_IN_USE.formatted(self.name()));
+        return isInUse ? Outcome.ENDS_ROUND : Outcome.PASSED;
+    }
+
+    /// Logs the failure of each address once in an outage.
+    private void failed(Candidate candidate, Exception cause) {
+        var place = candidate.place();
+        isLastSilent |= choice.last().filter(candidate::equals).isPresent() && isOfLine(cause);
+        var isNamed = !candidate.name().isEmpty();
+        peers.find(candidate.name()).ifPresent(it -> it.isDown = cause instanceof ConnectException);
+        if (refusing.remove(place)) {
+            refusals.welcome(place);
+        }
+        var text =
+                "this edge cannot connect to %s at %s (%s)"
+                        .formatted(
+                                isNamed ? candidate.name() : "a hub",
+                                place,
+                                Reachability.why(cause));
+        var address = new PeerAddress(isNamed ? candidate.name() : "hub", place);
+        if (failures.put(place.toString(), new Unreachable(address, false, text)) == null
+                && !isClosed) {
+            LOG.info(text);
+        }
+    }
+
+    /// Whether a failure may be that of the edge's own line.
+    private static boolean isOfLine(Exception cause) {
+        return cause instanceof SocketTimeoutException
+                || cause instanceof NoRouteToHostException
+                || cause instanceof UnknownHostException;
+    }
+
+    /// Gives up a handshake that takes too long, and ends the pause when a cut has healed.
+    void watch(Standing standing) {
+        var line = calling;
+        var limit = self.options().edgePace().handshake().toNanos();
+        if (line != null && System.nanoTime() - line.openedAt > limit) {
+            line.abandon();
+        }
+        if (!standing.cuts().containsAll(cuts)) {
+            wake.release();
+        }
+        cuts = standing.cuts();
+    }
+
+    UplinkStatus status() {
+        var last = Optional.ofNullable(hub);
+        return new UplinkStatus(
+                last.filter(Peer::connected).map(peer -> peer.name), last.flatMap(Peer::silence));
+    }
+
+    /// Empty while the edge has an uplink.
+    List<Unreachable> unreachable() {
+        return List.copyOf(failures.values());
+    }
+
+    /// The caller also interrupts the thread.
+    void close() {
+        isClosed = true;
+        var line = calling;
+        if (line != null) {
+            line.abandon();
+        }
+    }
+}
