@@ -68,7 +68,7 @@ final class CacheClient {
                                     new Expiry.Operation.ExpireAt(writing.time().millis() + life));
                     return Change.all(List.of(change, expiry)).on(writing);
                 };
-        var at = nodes.pick(chance);
+        var at = chance.pick(nodes.hubs());
         at.ask(
                 run.is(Setup.Kind.ONLY_CACHE) ? P8Available.CACHE : "cache beside other data",
                 Event.Kind.UPDATE,

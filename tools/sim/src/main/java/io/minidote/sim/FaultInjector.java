@@ -170,7 +170,8 @@ final class FaultInjector {
         over = true;
         freezes.stop();
         network.calm();
-        if (nodes.size() > 2
+        if (nodes.hubs().size() > 2
+                && !run.roles.forgetsSoon()
                 && run.has(Feature.CUTS)
                 && !run.is(Setup.Kind.ONLY_SLOW)
                 && !Years.hasCalmVisits(run.setup)
@@ -183,7 +184,7 @@ final class FaultInjector {
             run.tally.add(Count.ENDED_AS_CHAIN);
             everyLinkWorks = false;
             network.healAll();
-            var partition = Partition.of(nodes, chance);
+            var partition = Partition.of(nodes.hubs(), chance);
             partition.forEachCut((from, to) -> network.cutOneWay(from.name(), to.name()));
             partition.forEachBridge((from, to) -> network.heal(from.name(), to.name()));
         } else {
@@ -233,9 +234,9 @@ final class FaultInjector {
     }
 
     /// Starts the nodes that are down. Archived effects of this release can be reissued only when
-    /// all members run it, so then the upgrade is finished first.
+    /// all members run it, so then the upgrade is finished first. Edges need that, too.
     private void raise() {
-        if (!nodes.stream().allMatch(SimulatedNode::hasNothingAside)) {
+        if (run.has(Feature.EDGES) || !nodes.stream().allMatch(SimulatedNode::hasNothingAside)) {
             nodes.forEach(SimulatedNode::finishUpgrade);
         }
         nodes.forEach(SimulatedNode::start);
@@ -409,7 +410,7 @@ final class FaultInjector {
             return;
         }
         run.tally.add(Count.PARTITIONED);
-        var partition = Partition.of(nodes, chance);
+        var partition = Partition.of(nodes.stream().toList(), chance);
         var apart = chance.between(100_000, 1_500_000);
         var bridged = apart + chance.between(100_000, 1_500_000);
         partition.forEachCut((from, to) -> {

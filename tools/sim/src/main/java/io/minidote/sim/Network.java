@@ -9,6 +9,8 @@ import io.minidote.codec.PeerCodec;
 import io.minidote.codec.Seal;
 import io.minidote.membership.Release;
 import io.minidote.replica.Input;
+import io.minidote.sim.checker.Event;
+import io.minidote.sim.edge.Uplinks;
 import io.minidote.sim.random.Chance;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,6 +49,8 @@ final class Network {
     /// @param altered whether a bit of the message was changed after that
     private record Packet(Bytes sealed, boolean chunkAltered, boolean altered) {}
 
+    final Uplinks uplinks;
+
     private final Run run;
     private final Chance chance;
     private final Chance noise;
@@ -75,6 +79,8 @@ final class Network {
         this.chance = chance;
         this.noise = noise;
         this.maker = maker;
+        var ofUplinks = Feature.EDGES.chance(run.setup.seed()).split().split();
+        uplinks = new Uplinks(run.roles, run.agenda, ofUplinks, new Machines());
         noisiness = noise.pick(List.of(0.0, 0.0, 0.2, 2.0));
         loss = chance.pick(List.of(0.0, 1.0, 5.0, 20.0));
         repetition = chance.pick(List.of(0.0, 2.0, 10.0));
@@ -147,6 +153,13 @@ final class Network {
             disturb(0);
             return; // it is gone, and not everybody knows
         }
+        if (!run.roles.areLinked(from, to)) {
+            run.tell(new Event.SentBeyondSite(run.roles.isEdge(from) ? from : to, envelope));
+        }
+        var connection = uplinks.between(from, to);
+        if (connection == null) {
+            return;
+        }
         var direction = direction(from, to);
         if (!direction.cut && envelope.message() instanceof PeerMessage.Compare) {
             node(to).compare(envelope);
@@ -173,7 +186,11 @@ final class Network {
                             to,
                             envelope,
                             packet.sealed().length(),
-                            () -> arrive(to, withNoise(packet), direction));
+                            () -> {
+                                if (uplinks.between(from, to) == connection) {
+                                    arrive(to, withNoise(packet), direction);
+                                }
+                            });
             return;
         }
         var isReport =
@@ -209,10 +226,12 @@ final class Network {
         }
         direction.latestArrival = Math.max(direction.latestArrival, arrival);
         var arriving = withNoise(packet);
+        var connection = uplinks.between(from, to);
         run.agenda.in(
                 delay,
                 () -> {
-                    if (!isLikeTcp() || node(from).isUp()) {
+                    if ((!isLikeTcp() || node(from).isUp())
+                            && uplinks.between(from, to) == connection) {
                         arrive(to, arriving, direction);
                     }
                 });
@@ -315,6 +334,44 @@ final class Network {
         return node;
     }
 
+    private final class Machines implements Uplinks.Machines {
+        @Override
+        public List<String> servingHubs() {
+            return nodes.values().stream()
+                    .filter(it -> !it.isEdge() && it.published().membership().remains(it.self()))
+                    .map(SimulatedNode::name)
+                    .toList();
+        }
+
+        @Override
+        public long start(String name) {
+            var node = nodes.get(name);
+            return node != null && node.isUp() ? node.starts() : 0;
+        }
+
+        @Override
+        public boolean works(String one, String other) {
+            return !direction(one, other).cut && !direction(other, one).cut;
+        }
+
+        @Override
+        public void tell(String name, Input input) {
+            disturb(0);
+            node(name).take(input);
+        }
+
+        @Override
+        public void note(Uplinks.Change change) {
+            run.tally.add(
+                    switch (change) {
+                        case CONNECTED -> Count.EDGE_CONNECTED;
+                        case HUB_CHANGED -> Count.EDGE_CHANGED_HUB;
+                        case ABSENT -> Count.EDGE_ABSENT;
+                        case ABSENT_FOR_LONG -> Count.EDGE_ABSENT_FOR_LONG;
+                    });
+        }
+    }
+
     // ---- faults ------------------------------------------------------------------------------
 
     /// Changes messages, by their receivers, before they are sealed.
@@ -366,7 +423,8 @@ final class Network {
     /// Whether a node neither receives anything nor reaches any other.
     boolean isCutOff(String name) {
         for (var outgoing : outgoings(name).entrySet()) {
-            if (!outgoing.getValue().cut || !direction(outgoing.getKey(), name).cut) {
+            if (uplinks.between(name, outgoing.getKey()) != null
+                    && (!outgoing.getValue().cut || !direction(outgoing.getKey(), name).cut)) {
                 return false;
             }
         }
@@ -401,6 +459,7 @@ final class Network {
         alteration = 0;
         noisiness = 0;
         slowLinks.ifPresent(SlowLinks::calm);
+        uplinks.calm();
     }
 
     /// Heals every link, and reports that to every node.

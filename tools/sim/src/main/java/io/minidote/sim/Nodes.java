@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.broadcast.Role;
 import io.minidote.clock.VectorClock;
 import io.minidote.sim.random.Chance;
 import java.util.ArrayList;
@@ -19,21 +20,23 @@ final class Nodes implements Iterable<SimulatedNode> {
     private final List<String> names;
     private final int most;
 
-    /// @param replicas their number at the beginning; each knows the names of the others
+    /// @param replicas the number of hubs at the beginning; each knows the names of the others
     Nodes(int replicas, Run run, Network network, Chance chance, Subject.Maker maker) {
         this.run = run;
         this.network = network;
         this.chance = chance;
         this.maker = maker;
-        most = replicas + Math.min(2, replicas - 1);
+        var edges = run.roles.edges();
+        most = replicas + edges.size() + Math.min(2, replicas + edges.size() - 1);
         names =
                 new ArrayList<>(
                         Stream.iterate('a', letter -> (char) (letter + 1))
                                 .limit(replicas)
                                 .map(String::valueOf)
                                 .toList());
-        for (var name : names) {
-            add(name, names.stream().filter(other -> !other.equals(name)).toList());
+        var all = Stream.concat(names.stream(), edges.stream()).toList();
+        for (var name : all) {
+            add(name, run.roles.peersOf(name, all));
         }
     }
 
@@ -49,12 +52,26 @@ final class Nodes implements Iterable<SimulatedNode> {
         return nodes.size() >= most;
     }
 
-    /// Adds a node that no member has heard of, and that knows the names of all others.
+    /// Adds a hub that no member has heard of, and that knows the names of all other hubs.
     SimulatedNode add() {
-        var peers = nodes.stream().map(SimulatedNode::name).toList();
-        var name = String.valueOf((char) (names.getLast().charAt(0) + 1));
-        names.add(name);
-        return add(name, peers);
+        return add(Role.HUB);
+    }
+
+    SimulatedNode add(Role role) {
+        if (!role.isEdge()) {
+            names.add(String.valueOf((char) (names.getLast().charAt(0) + 1)));
+        }
+        var name = role.isEdge() ? run.roles.add(role) : names.getLast();
+        return add(name, peersOf(name));
+    }
+
+    /// The present nodes that a node is configured with.
+    List<String> peersOf(String name) {
+        return run.roles.peersOf(name, nodes.stream().map(SimulatedNode::name).toList());
+    }
+
+    List<SimulatedNode> hubs() {
+        return nodes.stream().filter(node -> !node.isEdge()).toList();
     }
 
     /// Removes a node for good.

@@ -90,7 +90,7 @@ final class Operator {
 
     private void seeToTheDead() {
         for (var replica : dead()) {
-            forget(nodes.pick(chance), replica, ++asked % 8 == 0, asked % 2 == 0);
+            forget(chance.pick(nodes.hubs()), replica, ++asked % 8 == 0, asked % 2 == 0);
         }
         seeToTheReplaced();
         seeToTheStuck();
@@ -103,7 +103,7 @@ final class Operator {
     private void seeToTheReplaced() {
         var replicas = nodes.stream().map(SimulatedNode::self).collect(Collectors.toSet());
         var waiting = new TreeMap<ReplicaId, List<SimulatedNode>>();
-        for (var node : nodes) {
+        for (var node : nodes.hubs()) {
             node.published().membership().remaining().stream()
                     .filter(member -> !replicas.contains(member))
                     .forEach(member ->
@@ -125,15 +125,16 @@ final class Operator {
     /// no node has data, and one that has started over waits for members that no longer exist, that
     /// one is told to found a cluster.
     private void seeToTheStuck() {
-        if (nodes.stream().allMatch(node -> !node.hasServed() || isJoining(node))) {
-            nodes.stream()
+        var hubs = nodes.hubs();
+        if (hubs.stream().allMatch(node -> !node.hasServed() || isJoining(node))) {
+            hubs.stream()
                     .filter(node -> node.published().membership().cluster() != 0)
                     .max(Comparator.comparing(node -> node.published().clock().total()))
                     .filter(node -> !nodes.haveAll(waitedFor(node)))
                     .ifPresent(this::found);
         }
-        if (restoring == 0 && nodes.stream().allMatch(Operator::isUpAndEmpty)) {
-            nodes.stream().filter(SimulatedNode::startedOver).findFirst().ifPresent(this::found);
+        if (restoring == 0 && hubs.stream().allMatch(Operator::isUpAndEmpty)) {
+            hubs.stream().filter(SimulatedNode::startedOver).findFirst().ifPresent(this::found);
         }
     }
 
@@ -152,7 +153,7 @@ final class Operator {
     /// configured ones, and the members in its data.
     private static Set<String> waitedFor(SimulatedNode node) {
         var names = new TreeSet<>(node.peers());
-        node.published().membership().remaining().forEach(member -> names.add(member.name()));
+        node.published().membership().hubs().forEach(member -> names.add(member.name()));
         return names;
     }
 
@@ -164,7 +165,7 @@ final class Operator {
     void join() {
         if (!nodes.isFull()) {
             run.tally.add(Count.NODE_JOINED);
-            nodes.add().start();
+            nodes.add(run.roles.nextRole()).start();
         }
     }
 
@@ -172,7 +173,7 @@ final class Operator {
     void copy(SimulatedNode node) {
         if (!nodes.isFull() && node.hasServed() && !node.isDamaged()) {
             run.tally.add(Count.DISK_COPIED);
-            var copy = nodes.add();
+            var copy = nodes.add(run.roles.role(node.name()));
             copy.putIn(node.disk().copy(chance.seed()));
             copy.runReleaseOf(node);
             copy.start();
@@ -292,11 +293,12 @@ final class Operator {
 
     /// Whether enough other nodes have once been complete for the cluster to continue.
     boolean maySpare(SimulatedNode node) {
-        return nodes.without(node).stream().filter(this::keepsData).count() >= 2;
+        var needed = node.isEdge() ? 1 : 2;
+        return nodes.without(node).stream().filter(this::keepsData).count() >= needed;
     }
 
     private boolean keepsData(SimulatedNode node) {
-        return node.hasServed() && !departed.contains(node.self());
+        return !node.isEdge() && node.hasServed() && !departed.contains(node.self());
     }
 
     private void restart(SimulatedNode node) {

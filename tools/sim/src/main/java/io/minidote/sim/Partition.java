@@ -15,8 +15,8 @@ record Partition(List<List<SimulatedNode>> groups) {
     }
 
     /// Random groups of at most two nodes.
-    static Partition of(Nodes nodes, Chance chance) {
-        var all = new ArrayList<>(nodes.stream().toList());
+    static Partition of(List<SimulatedNode> nodes, Chance chance) {
+        var all = new ArrayList<>(nodes);
         Collections.shuffle(all, new SplittableRandom(chance.seed()));
         var groups = new ArrayList<List<SimulatedNode>>();
         for (var i = 0; i < all.size(); i += 2) {

@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Event;
+import io.minidote.sim.edge.EdgeLayout;
 import io.minidote.sim.time.Agenda;
 import io.minidote.sim.time.Trace;
 import java.util.List;
@@ -11,6 +12,7 @@ final class Run {
 
     final Setup setup;
     final Sites sites;
+    final EdgeLayout roles;
     final Agenda agenda = new Agenda();
     final Trace trace = new Trace(agenda);
     final Tally tally = new Tally();
@@ -25,6 +27,7 @@ final class Run {
     Run(List<Checker> checkers, Setup setup) {
         this.checkers = checkers;
         this.setup = setup;
+        roles = new EdgeLayout(has(Feature.EDGES), Feature.EDGES.chance(setup.seed()));
         sites = new Sites(this);
     }
 

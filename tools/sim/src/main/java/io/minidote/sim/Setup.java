@@ -110,6 +110,7 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                     Feature.SLOW_LINKS,
                     Feature.TRANSFER_FAULTS,
                     Feature.WRONG_ROUTES,
+                    Feature.EDGES,
                     Feature.EVICTION,
                     Feature.WRITE_COPIES);
 
@@ -260,10 +261,10 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     }
 
     /// The number of events before the faults stop. The pieces on a slow link and the messages of a
-    /// group are events, too. Sites bring more nodes.
+    /// group are events, too. Sites and edges bring more nodes.
     long events(long steps) {
         var events = steps * (has(Feature.SLOW_LINKS) ? 4 : has(Feature.STRONG_KEYS) ? 2 : 1);
-        events *= has(Feature.SITES) ? 2 : 1;
+        events *= has(Feature.SITES) || has(Feature.EDGES) ? 2 : 1;
         // A run that draws its features has fewer than half of the clients.
         return kind == Kind.DRAWN ? events / 2 : events;
     }

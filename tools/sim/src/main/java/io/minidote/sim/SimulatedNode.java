@@ -143,8 +143,8 @@ final class SimulatedNode {
                         Duration.ofMillis(chance.pick(List.of(100L, 2_000L, 1_000_000L))),
                         0,
                         Duration.ZERO);
-        release = run.setup.firstRelease(salt);
-        memory = run.setup.memory(salt);
+        release = isEdge() ? Release.ANNOUNCED : run.setup.firstRelease(salt);
+        memory = isEdge() && run.has(Feature.EVICTION) ? MemoryLimit.NONE : run.setup.memory(salt);
         disk = new SimulatedDisk(chance.seed());
         seenDisk = maker.disk(disk);
         self = maker.identity(name, chance.seed());
@@ -154,6 +154,10 @@ final class SimulatedNode {
 
     String name() {
         return name;
+    }
+
+    boolean isEdge() {
+        return run.roles.isEdge(name);
     }
 
     /// Number of starts.
@@ -384,7 +388,7 @@ final class SimulatedNode {
         // These hints may be wrong.
         for (var peer : run.is(Setup.Kind.ONLY_RESTARTS) ? List.<String>of() : peers) {
             if (chance.percent(70)) {
-                life.take(new Input.Connected(peer));
+                hint(new Input.Connected(peer));
             } else {
                 run.tally.add(Count.HINT_MISSING);
             }
@@ -479,7 +483,7 @@ final class SimulatedNode {
         asides.clear();
         earlier.clear();
         putIn(new SimulatedDisk(chance.seed()));
-        peers = nodes.without(this).stream().map(SimulatedNode::name).toList();
+        peers = nodes.peersOf(name);
         fresh = true;
     }
 
@@ -648,8 +652,18 @@ final class SimulatedNode {
         running.ifPresent(life -> life.comparisons.carry(envelope));
     }
 
-    /// Passes an input of the link or of an operator to the replica.
+    /// Passes an input of the link or of an operator to the replica. Only the uplinks report their
+    /// connections; a reported end of one breaks it.
     void hint(Input input) {
+        switch (input) {
+            case Input.Connected(var peer) when !run.roles.areLinked(name, peer) -> {}
+            case Input.Disconnected(var peer) when !run.roles.areLinked(name, peer) ->
+                    network.uplinks.interrupt(name, peer);
+            default -> take(input);
+        }
+    }
+
+    void take(Input input) {
         running.ifPresent(life -> life.take(input));
     }
 

@@ -41,6 +41,11 @@ public final class Simulation {
     /// Time that replicas need to notice a corrected clock.
     private static final long CLOCKS_COMPARED_MICROS = 7_000_000;
 
+    /// Both in greetings.
+    private static final int SETTLED_AFTER = 16;
+
+    private static final int IDLE_FOR = 32;
+
     private static final int TAKERS = 4;
     private static final int FOLLOWERS = 3;
 
@@ -76,7 +81,8 @@ public final class Simulation {
         if (run.has(Feature.SLOW_LINKS)) {
             network.slowDown(new Chance(options.seed() + 10).split());
         }
-        nodes = new Nodes(run.sites.nodes(options.replicas()), run, network, chance.split(), maker);
+        var hubs = run.roles.hubs(run.sites.nodes(options.replicas()));
+        nodes = new Nodes(hubs, run, network, chance.split(), maker);
         operator = new Operator(run, nodes, chance.split());
         simultaneousCommands = new SimultaneousCommands(run, nodes, operator);
         var workload =
@@ -260,7 +266,20 @@ public final class Simulation {
         if (run.setup.looksAtClocks() && faultInjector.everyLinkWorks()) {
             lookAtClocks();
         }
+        if (run.has(Feature.EDGES) && faultInjector.everyLinkWorks()) {
+            stayIdle();
+        }
         options.faulty().ifPresent(this::turnFaulty);
+    }
+
+    /// Lets the uplinks settle, and then runs for more than one of their intervals.
+    private void stayIdle() {
+        var greeting = SmallSettings.GREETING.toNanos() / 1_000;
+        run.tell(new Event.Settling());
+        runFor(SETTLED_AFTER * greeting);
+        run.tell(new Event.IdleBegan());
+        runFor(IDLE_FOR * greeting);
+        run.tell(new Event.IdleEnded(IDLE_FOR));
     }
 
     private void awaitQuiet() {

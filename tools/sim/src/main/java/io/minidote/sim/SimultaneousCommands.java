@@ -87,6 +87,7 @@ final class SimultaneousCommands {
     /// @return whether it has asked any
     boolean scaleDown() {
         var members = members();
+        members.removeIf(SimulatedNode::isEdge);
         if (!run.has(Feature.SIMULTANEOUS_COMMANDS) || members.size() < 2) {
             return false;
         }

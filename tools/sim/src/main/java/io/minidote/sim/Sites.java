@@ -42,6 +42,9 @@ final class Sites {
 
     /// The site of a node; empty if it has none.
     String of(String node) {
+        if (run.roles.isEdge(node)) {
+            return run.roles.role(node).site();
+        }
         return String.valueOf(layout.charAt(Math.floorMod(node.charAt(0) - 'a', layout.length())))
                 .strip();
     }

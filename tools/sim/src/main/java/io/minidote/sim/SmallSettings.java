@@ -3,7 +3,6 @@ package io.minidote.sim;
 import io.minidote.broadcast.ExchangeLimits;
 import io.minidote.eviction.Eviction;
 import io.minidote.membership.Seeds;
-import io.minidote.replica.EdgeSettings;
 import io.minidote.replica.ExpirySettings;
 import io.minidote.replica.Settings;
 import io.minidote.replica.WatchLimits;
@@ -12,6 +11,8 @@ import java.time.Duration;
 
 /// The settings of simulated replicas. Their limits are small, so that short runs reach them.
 final class SmallSettings {
+
+    static final Duration GREETING = Duration.ofMillis(100);
 
     private static final ExpirySettings EXPIRING = new ExpirySettings(Duration.ofMillis(40), 2);
 
@@ -33,7 +34,7 @@ final class SmallSettings {
                 1_024,
                 2,
                 Duration.ofMillis(30),
-                Duration.ofMillis(100),
+                GREETING,
                 Duration.ofMillis(150));
     }
 
@@ -57,7 +58,9 @@ final class SmallSettings {
                                 EXPIRING.delay(), EXPIRING.keys(), DeadlineClient.PER_STEP)
                         : EXPIRING,
                 node.release(),
-                node.run().has(Feature.EVICTION) ? CacheClient.eviction(salt) : new Eviction(),
-                EdgeSettings.USUAL);
+                node.run().has(Feature.EVICTION) && !node.isEdge()
+                        ? CacheClient.eviction(salt)
+                        : new Eviction(),
+                node.run().roles.settings(node.name()));
     }
 }

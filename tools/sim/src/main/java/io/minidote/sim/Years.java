@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 /// Short visits take place among the other faults of the run. After the repair, [#visitCalmly] adds
 /// visits that last until the present nodes have exchanged their updates. Checkers require progress
 /// from those.
+///
+/// Edges make their own visits, so a run with them has none of these.
 final class Years {
 
     /// The hub, two visitors and the spare.
@@ -65,7 +67,7 @@ final class Years {
         hasReturns = chance.percent(50);
         hub = nodes.pick(chance);
         spare = hub;
-        if (run.has(Feature.YEARS)) {
+        if (run.has(Feature.YEARS) && !run.has(Feature.EDGES)) {
             visitAmongFaults();
         }
     }
@@ -107,6 +109,7 @@ final class Years {
         return setup.has(Feature.YEARS)
                 && Stream.of(
                                 Feature.STRONG_KEYS,
+                                Feature.EDGES,
                                 Feature.SLOW_LINKS,
                                 Feature.MEMORY_LIMIT_FOR_PEERS)
                         .noneMatch(setup::has);

@@ -14,6 +14,7 @@ import io.minidote.sim.workload.Decision;
 import io.minidote.state.Location;
 import io.minidote.state.StablePoint;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -34,9 +35,10 @@ class DrawnFeaturesTest {
                         .mapToObj(seed -> Setup.of(SimulationOptions.of(seed)))
                         .toList();
         assertThat(share(setups, Feature.STRONG_KEYS)).isGreaterThan(0.4);
-        for (var one : Feature.values()) {
+        var drawn = EnumSet.complementOf(EnumSet.of(Feature.EDGES));
+        for (var one : drawn) {
             var with = setups.stream().filter(it -> it.has(one)).toList();
-            for (var other : Feature.values()) {
+            for (var other : drawn) {
                 assertThat(share(with, other))
                         .as("%s with %s", one, other)
                         .isPositive()

@@ -18,6 +18,7 @@ public final class Checkers {
                 new P5Deliver(),
                 new NothingSentTwice(),
                 new CrossesOnce(),
+                new QuietWhenIdle(),
                 new TransfersResume(),
                 new P6Durable(),
                 new P7Once(),

@@ -136,6 +136,18 @@ public sealed interface Event {
     /// A message leaves for another site, in a run without faults.
     record Crossed(String fromSite, String toSite, Envelope envelope) implements Event {}
 
+    /// A message leaves between an edge and a node outside its site, with or without a connection.
+    record SentBeyondSite(String edge, Envelope envelope) implements Event {}
+
+    /// All nodes have the same data, and the clients have stopped. The last reports follow.
+    record Settling() implements Event {}
+
+    /// Those reports have had their time.
+    record IdleBegan() implements Event {}
+
+    /// This number of greetings has passed since then.
+    record IdleEnded(int greetings) implements Event {}
+
     /// A message has entered the queue of a slow link to the node `to`.
     record Queued(String to, Envelope envelope) implements Event {}
 
