@@ -42,7 +42,7 @@ final class QuietWhenIdle extends Checker {
                                 edge,
                                 sum,
                                 greetings,
-                                latest.get(edge)));
+                                latest.getOrDefault(edge, "")));
             }
             default -> {}
         }
