@@ -3,6 +3,7 @@ package io.minidote.http;
 import io.minidote.doors.heap.OutputBudget;
 import io.minidote.doors.redis.TlsGate;
 import io.minidote.doors.sockets.NettyVersion;
+import io.minidote.doors.sockets.PortProbe;
 import io.minidote.doors.sockets.Transport;
 import io.minidote.node.Node;
 import io.minidote.replica.Failover;
@@ -102,6 +103,7 @@ public final class HttpDoor implements AutoCloseable {
     /// @throws IOException if the port is in use, or the address does not belong to this machine
     public static HttpDoor open(HttpDoorOptions options, HttpBackend backend) throws IOException {
         NettyVersion.demand();
+        PortProbe.requireFree(options.host(), options.port());
         return new HttpDoor(options, backend);
     }
 

@@ -1,8 +1,10 @@
 package io.minidote.doors.redis;
 
+import io.minidote.doors.sockets.PortProbe;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import java.io.IOException;
+import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -45,6 +47,9 @@ final class Listeners implements AutoCloseable {
                         .distinct()
                         .sorted(Comparator.comparing(host -> !host.isAllV6()))
                         .toList();
+        for (var host : inOrder) {
+            requireFree(host, port);
+        }
         var all = false;
         for (var host : inOrder) {
             if (!all || !host.name().equals(ALL)) {
@@ -65,12 +70,24 @@ final class Listeners implements AutoCloseable {
             channels.add(bound.channel());
         } else if (!host.optional()) {
             close();
-            throw new IOException(
-                    "the Redis API cannot listen at %s:%d: %s"
-                            .formatted(host.name(), at, bound.cause().getMessage()),
-                    bound.cause());
+            throw refusal(host, at, bound.cause());
         }
         return bound.isSuccess();
+    }
+
+    private static void requireFree(Host host, int port) throws IOException {
+        try {
+            PortProbe.requireFree(host.name(), port);
+        } catch (BindException taken) {
+            throw refusal(host, port, taken);
+        }
+    }
+
+    private static IOException refusal(Host host, int port, Throwable cause) {
+        return new IOException(
+                "the Redis API cannot listen at %s:%d: %s"
+                        .formatted(host.name(), port, cause.getMessage()),
+                cause);
     }
 
     /// The first of them; port 0 if there is none.
