@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.PlainHeap;
 import io.minidote.doors.heap.Charges;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -52,9 +53,10 @@ class HeapShortageTest {
         var used = HEAP - HEAP / 16 - (mebibytes << 20);
         Charges.use(
                 new MemoryBudget(
-                        HEAP,
-                        () -> collections.get() <= 2 ? used : 0,
-                        collections::incrementAndGet));
+                        new PlainHeap(
+                                HEAP,
+                                () -> collections.get() <= 2 ? used : 0,
+                                collections::incrementAndGet)));
     }
 
     private boolean hasArrived() {

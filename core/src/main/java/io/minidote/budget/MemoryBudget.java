@@ -3,10 +3,7 @@ package io.minidote.budget;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongPredicate;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,61 +28,40 @@ public final class MemoryBudget {
         SEARCH_GRAPHS
     }
 
-    private final long largestHeap;
-    private final LongSupplier used;
+    private final Supplier<@Nullable Shortage> writer;
     private final long[] held = new long[Holder.values().length];
 
     /// The bytes that requests were promised, and that no measurement includes yet.
     private long reserved;
 
-    private volatile long size;
-    private volatile BooleanSupplier snapshotEnd = () -> false;
-    private volatile Runnable collection;
-    private volatile Runnable youngCollection = () -> {};
-    private volatile @Nullable Supplier<Headroom> meter;
-    private volatile @Nullable Headroom latest;
-    private volatile @Nullable LongPredicate trial;
+    private volatile Heap heap;
     private volatile Supplier<@Nullable Consumer<Runnable>> postponement = () -> null;
-    private volatile Supplier<@Nullable Shortage> writer = () -> null;
 
-    /// @param largestHeap the JVM's limit
-    /// @param used measures the used heap, with its garbage
-    /// @param collection frees all garbage, and returns when that is done
-    public MemoryBudget(long largestHeap, LongSupplier used, Runnable collection) {
-        this.largestHeap = largestHeap;
-        this.used = used;
-        this.collection = collection;
-        size = largestHeap;
+    /// A budget for threads that may all wait for a collection.
+    public MemoryBudget(Heap heap) {
+        this(heap, () -> null);
     }
 
-    /// Lowers the [#size], before caches and buffers are made.
-    public void limitTo(long heap) {
-        size = Math.min(largestHeap, heap);
+    /// @param writer gives null unless the calling thread steps a replica. That thread is spared
+    ///   all waits, whichever work it does
+    public MemoryBudget(Heap heap, Supplier<@Nullable Shortage> writer) {
+        this.heap = heap;
+        this.writer = writer;
     }
 
-    /// @param young frees only the new garbage, in milliseconds
-    public void collectWith(Runnable young, Runnable whole) {
-        youngCollection = young;
-        collection = whole;
+    public Heap heap() {
+        return heap;
     }
 
-    /// Replaces collections by trials, in a heap that belongs to an embedding program.
-    ///
-    /// @param hasRoom whether this many more bytes fit; null restores the collections
-    public void tryWith(@Nullable LongPredicate hasRoom) {
-        trial = hasRoom;
+    /// Replaces the heap when the process turns out to be a server or an embedding program. Caches
+    /// and buffers that exist keep their limits.
+    public void use(Heap ofProcess) {
+        heap = ofProcess;
     }
 
     /// Whether [#collect] has an effect.
     public boolean collects() {
-        return trial == null;
-    }
-
-    /// Sets the wait for the snapshot in progress, which precedes the refusal of a modest request.
-    ///
-    /// @param wait returns whether a snapshot has ended
-    public void awaitSnapshotsWith(BooleanSupplier wait) {
-        snapshotEnd = wait;
+        return heap.collects();
     }
 
     /// Lets [#fits] postpone the request that runs on the calling thread, as [#tryReserve] does.
@@ -93,57 +69,38 @@ public final class MemoryBudget {
         postponement = ofThisThread;
     }
 
-    /// Spares a writer all waits, whichever work it does.
-    ///
-    /// @param ofThisThread gives null unless the calling thread steps a replica
-    public void spare(Supplier<@Nullable Shortage> ofThisThread) {
-        writer = ofThisThread;
-    }
-
-    /// Sets the measurement of the process, which a merge takes before each step.
-    public void measureWith(Supplier<Headroom> process) {
-        meter = process;
-    }
-
-    /// Reports a regular measurement. It serves the claims that must be quick.
-    public void report(Headroom measured) {
-        latest = measured;
-    }
-
     /// The largest heap for which the process has memory. Caches and buffers take their limits from
     /// it, because the JVM's limit follows the machine.
     public long size() {
-        return size;
+        return heap.size();
     }
 
     /// The heap that stays free for the collector and for small requests.
     public long reserve() {
-        return Headroom.reserve(size);
+        return Headroom.reserve(size());
     }
 
     public void collect() {
-        if (collects()) {
-            collection.run();
-        }
+        heap.collect();
     }
 
     private Headroom headroom() {
-        var known = latest;
+        var known = heap.latest();
         return known != null
                 ? known
                 : new Headroom(
-                        largestHeap, size, 0, Math.min(size / 8, 32 << 20), used.getAsLong());
+                        heap.largest(), size(), 0, Math.min(size() / 8, 32 << 20), heap.used());
     }
 
     /// The bytes that a claim may take without a collection.
     public long free(Claim claim) {
         return switch (claim) {
-            case REQUEST -> headroom().limit(claim) - used.getAsLong();
+            case REQUEST -> headroom().limit(claim) - heap.used();
             // Only a server can tell new garbage from content.
-            case BACKGROUND -> latest == null ? size : free(claim, headroom());
+            case BACKGROUND -> heap.latest() == null ? size() : free(claim, headroom());
             case MERGE, MERGE_IN_PLACE -> {
-                var known = meter;
-                yield free(claim, known == null ? headroom() : known.get());
+                var measured = heap.measure();
+                yield free(claim, measured == null ? headroom() : measured);
             }
         };
     }
@@ -155,7 +112,7 @@ public final class MemoryBudget {
     /// Whether `bytes` more fit. Garbage is collected before a refusal, except for
     /// [Claim#BACKGROUND].
     public boolean fits(Claim claim, long bytes) {
-        var known = latest;
+        var known = heap.latest();
         var isAmple = claim == Claim.MERGE && known != null && bytes <= free(claim, known) - AMPLE;
         return isAmple || bytes <= room(claim, bytes, postponement.get());
     }
@@ -194,12 +151,11 @@ public final class MemoryBudget {
             return free;
         }
         var slack = claim == Claim.REQUEST ? reserve() / 2 : headroom().spare() / 4;
-        if (needed >= size - reserve()) {
+        if (needed >= size() - reserve()) {
             return free - slack;
         }
-        var hasRoom = trial;
-        if (hasRoom != null) {
-            return hasRoom.test(needed) ? needed : free - slack;
+        if (!heap.collects()) {
+            return heap.hasRoom(needed) ? needed : free - slack;
         }
         var shortage = writer.get();
         if (later == null && shortage != null) {
@@ -207,7 +163,7 @@ public final class MemoryBudget {
         }
         // A young collection stops all threads for a moment, whichever of them asks for it.
         if (later != null || claim == Claim.REQUEST && needed <= freeOfSurvivors(claim) - slack) {
-            youngCollection.run();
+            heap.collectYoung();
             free = freeOfSurvivors(claim) - slack;
             if (needed <= free) {
                 return free;
@@ -226,9 +182,9 @@ public final class MemoryBudget {
     /// progress: beside one, a few updates can copy most leaves of a large collection.
     private void relieve(long needed) {
         collect();
-        if (needed <= size / 4
+        if (needed <= size() / 4
                 && needed > freeOfSurvivors(Claim.REQUEST) - reserve() / 2
-                && snapshotEnd.getAsBoolean()) {
+                && heap.awaitSnapshot()) {
             collect();
         }
     }
@@ -236,8 +192,8 @@ public final class MemoryBudget {
     /// The room without the newest objects. Other threads can fill the heap with garbage again
     /// right after a collection.
     private long freeOfSurvivors(Claim claim) {
-        var known = meter;
-        return known == null ? free(claim) : free(claim, known.get());
+        var measured = heap.measure();
+        return measured == null ? free(claim) : free(claim, measured);
     }
 
     /// The room for a whole request whose size is estimated before it begins. An eighth of the heap
@@ -246,8 +202,8 @@ public final class MemoryBudget {
     /// @param taken the share of `needed` that the request has allocated already
     public long roomForRequest(long needed, long taken) {
         return Math.max(
-                size / 8,
-                needed <= size / 8 ? 0 : taken + room(Claim.REQUEST, needed - taken, null));
+                size() / 8,
+                needed <= size() / 8 ? 0 : taken + room(Claim.REQUEST, needed - taken, null));
     }
 
     /// @param limit the most that the account may hold

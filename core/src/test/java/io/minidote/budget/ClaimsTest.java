@@ -3,7 +3,7 @@ package io.minidote.budget;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
-import java.util.function.Supplier;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -13,8 +13,14 @@ class ClaimsTest {
     private long live = 500;
     private long garbage = 600;
     private int collections;
-    private final MemoryBudget budget =
-            new MemoryBudget(1_600, () -> live + garbage, this::collect);
+    private final FakeHeap heap = heap(1_600, () -> live + garbage);
+    private final MemoryBudget budget = new MemoryBudget(heap);
+
+    private FakeHeap heap(long largest, LongSupplier used) {
+        var made = new FakeHeap(largest, used);
+        made.collection = this::collect;
+        return made;
+    }
 
     private void collect() {
         garbage = 0;
@@ -23,9 +29,8 @@ class ClaimsTest {
 
     /// A server whose tables leave 1,400 bytes.
     private void measure() {
-        Supplier<Headroom> meter = () -> new Headroom(1_600, 1_400, 80, 120, live + garbage);
-        budget.measureWith(meter);
-        budget.report(meter.get());
+        heap.meter = () -> new Headroom(1_600, 1_400, 80, 120, live + garbage);
+        heap.latest = heap.measure();
     }
 
     @Test
@@ -47,9 +52,10 @@ class ClaimsTest {
 
     @Test
     void theWriterWaitsNeitherForACollectionNorForASnapshot() {
-        budget.awaitSnapshotsWith(() -> {
-            throw new AssertionError("waited");
-        });
+        heap.snapshotEnd =
+                () -> {
+                    throw new AssertionError("waited");
+                };
         garbage = 1_000;
         var later = new ArrayList<Runnable>();
         assertThat(budget.tryReserve(300, later::add)).isFalse();
@@ -79,10 +85,11 @@ class ClaimsTest {
 
     @Test
     void largeMachineGivesARequestNoMoreRoom() {
-        var large = new MemoryBudget(64_000, () -> live + garbage, this::collect);
-        large.limitTo(1_600);
-        large.report(new Headroom(64_000, 1_400, 100, 120, live));
-        assertThat(large.roomForRequest(1_000, 0)).isEqualTo(950);
+        var large = heap(64_000, () -> live + garbage);
+        large.size = 1_600;
+        large.latest = new Headroom(64_000, 1_400, 100, 120, live);
+        budget.use(large);
+        assertThat(budget.roomForRequest(1_000, 0)).isEqualTo(950);
     }
 
     @Test
@@ -118,14 +125,15 @@ class ClaimsTest {
 
     @Test
     void newGarbageNeitherRefusesARequestNorCostsAWholeCollection() {
-        var busy = new MemoryBudget(1_600, () -> 1_590, this::collect);
-        busy.measureWith(() -> new Headroom(1_600, 1_400, 80, 120, live + garbage));
-        assertThat(busy.fits(Claim.REQUEST, 300)).isTrue();
+        var busy = heap(1_600, () -> 1_590);
+        busy.meter = () -> new Headroom(1_600, 1_400, 80, 120, live + garbage);
+        budget.use(busy);
+        assertThat(budget.fits(Claim.REQUEST, 300)).isTrue();
         assertThat(collections).isZero();
-        assertThat(busy.fits(Claim.REQUEST, 900)).isTrue();
+        assertThat(budget.fits(Claim.REQUEST, 900)).isTrue();
         assertThat(collections).isOne();
 
-        busy.collectWith(() -> live = 1_400, this::collect);
-        assertThat(busy.fits(Claim.REQUEST, 300)).as("the new objects are alive").isFalse();
+        busy.youngCollection = () -> live = 1_400;
+        assertThat(budget.fits(Claim.REQUEST, 300)).as("the new objects are alive").isFalse();
     }
 }

@@ -1,10 +1,6 @@
 package io.minidote.budget;
 
 import io.minidote.engine.Replica;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
@@ -15,7 +11,7 @@ public final class ScarceMemory implements AutoCloseable {
     private static final long HEAP = 1L << 30;
 
     private final MemoryBudget budget;
-    private final Map<Field, Object> usual = new HashMap<>();
+    private final Heap usual;
     private final CountDownLatch begun = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
     private volatile boolean isFull = true;
@@ -25,22 +21,19 @@ public final class ScarceMemory implements AutoCloseable {
     public volatile Runnable atOtherThreads = () -> {};
 
     /// @param helps whether a collection makes room
-    public ScarceMemory(MemoryBudget budget, boolean helps) throws IllegalAccessException {
+    public ScarceMemory(MemoryBudget budget, boolean helps) {
         this.budget = budget;
-        for (var field : MemoryBudget.class.getDeclaredFields()) {
-            if (Modifier.isVolatile(field.getModifiers())) {
-                field.setAccessible(true);
-                usual.put(field, field.get(budget));
-            }
-        }
-        budget.collectWith(() -> {}, () -> collect(helps));
-        budget.tryWith(null);
-        budget.measureWith(() -> {
-            if (!isWriter()) {
-                atOtherThreads.run();
-            }
-            return new Headroom(HEAP, HEAP, 0, 0, isFull && isWriter() ? HEAP : 0);
-        });
+        usual = budget.heap();
+        var heap = new FakeHeap(usual.largest(), usual::used);
+        heap.collection = () -> collect(helps);
+        heap.meter =
+                () -> {
+                    if (!isWriter()) {
+                        atOtherThreads.run();
+                    }
+                    return new Headroom(HEAP, HEAP, 0, 0, isFull && isWriter() ? HEAP : 0);
+                };
+        budget.use(heap);
     }
 
     private static boolean isWriter() {
@@ -84,11 +77,9 @@ public final class ScarceMemory implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IllegalAccessException {
+    public void close() {
         endCollection();
-        for (var each : usual.entrySet()) {
-            each.getKey().set(budget, each.getValue());
-        }
+        budget.use(usual);
         requireNoWait();
     }
 }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.minidote.budget.HeapFull;
 import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.PlainHeap;
 import io.minidote.budget.ScarceMemory;
 import io.minidote.doors.heap.Charges;
 import io.minidote.memory.ProcessMemory;
@@ -52,7 +53,7 @@ class PostponedRequestsTest {
         try (var node = new NodeWithRedis();
                 var socket = new Socket(InetAddress.getLoopbackAddress(), node.redisPort())) {
             node.call("SETRANGE large 2000000 x");
-            Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(helps)));
+            Charges.use(new MemoryBudget(new PlainHeap(HEAP, () -> used, () -> collect(helps))));
             var pipeline = "INCR n\r\n".repeat(earlier) + large + "\r\n" + "INCR n\r\n".repeat(100);
             socket.getOutputStream().write(pipeline.getBytes(StandardCharsets.UTF_8));
 
@@ -128,7 +129,7 @@ class PostponedRequestsTest {
             monitor.getOutputStream().write("MONITOR\r\n".getBytes(StandardCharsets.UTF_8));
             assertThat(lines.readLine()).isEqualTo("+OK");
             ended.release(Integer.MAX_VALUE / 2);
-            Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(helps)));
+            Charges.use(new MemoryBudget(new PlainHeap(HEAP, () -> used, () -> collect(helps))));
             var _ = all(node, requests.replace(";", "\r\n"));
             Charges.use(usual);
             node.call("ECHO end");
@@ -166,7 +167,7 @@ class PostponedRequestsTest {
             var transaction =
                     "WATCH watched\r\nMULTI\r\n%s1\r\n%s\r\nCOPY large copy\r\nEXEC"
                             .formatted(read, read + count);
-            Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(true)));
+            Charges.use(new MemoryBudget(new PlainHeap(HEAP, () -> used, () -> collect(true))));
             var replies = new FutureTask<>(() -> all(node, transaction));
             Thread.ofVirtual().start(replies);
             begun.acquire();
@@ -191,7 +192,7 @@ class PostponedRequestsTest {
         try (var node = new NodeWithRedis()) {
             var read = "FT.CURSOR READ i " + openCursor(node);
             ended.release(Integer.MAX_VALUE / 2);
-            Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(false)));
+            Charges.use(new MemoryBudget(new PlainHeap(HEAP, () -> used, () -> collect(false))));
             var transaction =
                     "MULTI\r\n%s\r\nSET k v\r\n%sEXEC"
                             .formatted(read, "GET large\r\nCOPY large copy\r\n".repeat(3));
@@ -229,7 +230,7 @@ class PostponedRequestsTest {
         try (var node = new NodeWithRedis()) {
             var cursor = openCursor(node);
             ended.release();
-            Charges.use(new MemoryBudget(HEAP, () -> used, () -> collect(true)));
+            Charges.use(new MemoryBudget(new PlainHeap(HEAP, () -> used, () -> collect(true))));
 
             assertThat(all(node, request.replace("$c", cursor))).contains("row2");
             assertThat(used).isZero();

@@ -1,7 +1,9 @@
 package io.minidote.memory;
 
 import io.minidote.budget.Claim;
+import io.minidote.budget.Heap;
 import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.PlainHeap;
 import io.minidote.budget.Shortage;
 import io.minidote.eviction.Eviction;
 import java.time.Duration;
@@ -12,11 +14,18 @@ import org.jspecify.annotations.Nullable;
 /// The budget of this JVM, which all its nodes share.
 public final class ProcessMemory {
 
+    /// Is set while this thread steps a replica that serves clients.
+    public static final ThreadLocal<@Nullable Shortage> WRITER = new ThreadLocal<>();
+
     public static final MemoryBudget BUDGET =
             new MemoryBudget(
-                    Runtime.getRuntime().maxMemory(),
-                    () -> Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
-                    System::gc);
+                    new PlainHeap(
+                            Runtime.getRuntime().maxMemory(),
+                            () ->
+                                    Runtime.getRuntime().totalMemory()
+                                            - Runtime.getRuntime().freeMemory(),
+                            System::gc),
+                    WRITER::get);
 
     /// Freed tables leave the resident memory only after a moment.
     private static final Duration TRIM = Duration.ofMillis(1_200);
@@ -28,19 +37,12 @@ public final class ProcessMemory {
     @SuppressWarnings("UnusedVariable") // it only takes room
     private static volatile byte @Nullable [] lastRoom;
 
-    /// Is set while this thread steps a replica that serves clients.
-    public static final ThreadLocal<@Nullable Shortage> WRITER = new ThreadLocal<>();
-
-    static {
-        BUDGET.spare(WRITER::get);
-    }
-
     private ProcessMemory() {}
 
     /// Declares that the heap belongs to a server, which measures and collects it.
-    public static synchronized void own() {
+    public static synchronized void own(Heap heap) {
         isServer = true;
-        BUDGET.tryWith(null);
+        BUDGET.use(heap);
     }
 
     /// The guard for a node that opens; empty in a server.
@@ -50,7 +52,7 @@ public final class ProcessMemory {
         }
         if (shared == null) {
             shared = new SharedHeap(new JvmHeap(), System::nanoTime);
-            BUDGET.tryWith(shared::hasRoom);
+            BUDGET.use(shared);
         }
         if (lastRoom == null) {
             lastRoom = new byte[Math.clamp(BUDGET.size() / 1024, 1_000_000, 16 << 20)];

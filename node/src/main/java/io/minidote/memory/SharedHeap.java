@@ -1,5 +1,6 @@
 package io.minidote.memory;
 
+import io.minidote.budget.Heap;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,7 +17,7 @@ import java.util.function.LongSupplier;
 /// A heap that looks tight keeps a part of its trial as a _reserve_. The loss of the reserve is the
 /// signal for the next trial, and leaves the program room to continue. The last collections before
 /// a refusal are full ones.
-final class SharedHeap {
+final class SharedHeap implements Heap {
 
     /// The heap as the JVM shows it.
     interface Meter {
@@ -82,6 +83,26 @@ final class SharedHeap {
         restEnd = clock.getAsLong();
     }
 
+    @Override
+    public long largest() {
+        return max;
+    }
+
+    @Override
+    public long used() {
+        return meter.used();
+    }
+
+    @Override
+    public boolean collects() {
+        return false;
+    }
+
+    @Override
+    public void collect() {
+        // The collections are the embedding program's.
+    }
+
     /// The free bytes without which even necessary work is refused.
     long margin() {
         return Math.min(reserveBytes / 2, 16 * MIB);
@@ -123,6 +144,11 @@ final class SharedHeap {
     private void renewReserve() {
         release(reserve);
         var free = attempt(wanted, reserve);
+        if (free < wanted && !room.isFull()) {
+            // A concurrent collector that falls behind also clears soft references. By now it has
+            // freed the garbage.
+            free = attempt(wanted, reserve);
+        }
         if (free >= wanted) {
             var kept = (int) Math.min(reserve.size(), reserveBytes / CHUNK);
             release(reserve.subList(kept, reserve.size()));
@@ -136,7 +162,8 @@ final class SharedHeap {
     }
 
     /// Whether `bytes` more fit beside the [#margin].
-    synchronized boolean hasRoom(long bytes) {
+    @Override
+    public synchronized boolean hasRoom(long bytes) {
         var needed = bytes + margin();
         if (!look(false).isFull() && (needed <= reserveBytes || isPlenty(unused(), bytes))) {
             return true;

@@ -26,6 +26,9 @@ class GuestGuardTest {
         int allocations;
         int exhaustions;
 
+        /// The allocation at which a concurrent collector stalls, and clears all soft references.
+        int stallAt;
+
         @Override
         public long max() {
             return MAX;
@@ -50,6 +53,9 @@ class GuestGuardTest {
         public SoftReference<byte[]> allocate(int bytes) {
             allocations++;
             now += 1_000;
+            if (allocations == stallAt) {
+                soft.forEach(SoftReference::clear);
+            }
             makeRoom(bytes);
             soft.add(new SoftReference<>(chunk));
             return soft.getLast();
@@ -98,6 +104,13 @@ class GuestGuardTest {
         assertThat(limitAt(90, 20)).isEqualTo(UNLIMITED);
         assertThat(guard.hasRoom(12 * MIB)).isTrue();
         assertThat(heap.exhaustions).isZero();
+    }
+
+    @Test
+    void oneStallOfTheCollectorCausesNoRefusal() {
+        heap.setLive(115);
+        heap.stallAt = 10;
+        assertThat(limitAt(90, 20)).isEqualTo(UNLIMITED);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.minidote.memory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.budget.Claim;
+import io.minidote.budget.FakeHeap;
 import io.minidote.budget.MemoryBudget;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -173,9 +174,9 @@ class MemoryGuardTest {
     @Test
     void requestWaitsForTheSnapshotThatHoldsItsRoom() {
         var end = new CompletableFuture<Boolean>();
-        var budget =
-                new MemoryBudget(272 << 20, () -> end.isDone() ? 150 << 20 : 230 << 20, () -> {});
-        budget.awaitSnapshotsWith(guard::awaitSnapshot);
+        var heap = new FakeHeap(272 << 20, () -> end.isDone() ? 150 << 20 : 230 << 20);
+        heap.snapshotEnd = guard::awaitSnapshot;
+        var budget = new MemoryBudget(heap);
         assertThat(budget.fits(Claim.REQUEST, 50 << 20)).isFalse();
 
         guard.reportSnapshot(end, () -> end.complete(true));

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /// The heap of this JVM.
-final class G1Heap implements HeapRoom.Heap {
+final class G1Heap implements HeapRoom.Resizable {
 
     private static final int MOST_COLLECTIONS = 16;
     private static final long LONGEST_REST_MILLIS = 200;
@@ -168,14 +168,13 @@ final class G1Heap implements HeapRoom.Heap {
         }
     }
 
-    /// G1 applies its shares to the memory in use near the end of the marking, new objects
-    /// included. So the shares follow that memory meanwhile.
+    /// G1 applies its shares near the end of the marking, to the memory in use without eden. Young
+    /// collections change that memory meanwhile, so the shares follow it.
     @Override
     public synchronized void mark(long leastSize, long mostSize) throws InterruptedException {
         var marking = Thread.ofPlatform().daemon().name("minidote-mark").start(System::gc);
         do {
-            // The heap may grow between the two calls.
-            var used = Math.max(HeapRoom.LEAST_ROOM, size() - Runtime.getRuntime().freeMemory());
+            var used = content();
             keepFree(
                     freePercent(used, leastSize),
                     Math.max(LEAST_FREE_PERCENT, freePercent(used, mostSize)));

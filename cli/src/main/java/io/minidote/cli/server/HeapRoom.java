@@ -46,8 +46,8 @@ final class HeapRoom {
     /// The time between them grows by one interval with each such part of the content.
     private static final long CONTENT_PER_INTERVAL = 64 << 20;
 
-    /// Sizes are bytes.
-    interface Heap {
+    /// The heap as its collector shows and resizes it. Sizes are bytes.
+    interface Resizable {
         long size();
 
         /// The objects that have survived a collection, garbage included.
@@ -87,7 +87,7 @@ final class HeapRoom {
         void compact(boolean isUrgent) throws InterruptedException;
     }
 
-    private final Heap heap;
+    private final Resizable heap;
     private final YoungGeneration generation;
     private final Idleness idleness = new Idleness();
 
@@ -142,7 +142,7 @@ final class HeapRoom {
 
     private long ceiling = Long.MAX_VALUE;
 
-    HeapRoom(Heap heap, long mostYoung, long smallest) {
+    HeapRoom(Resizable heap, long mostYoung, long smallest) {
         this.heap = heap;
         generation = new YoungGeneration(mostYoung);
         this.smallest = smallest;

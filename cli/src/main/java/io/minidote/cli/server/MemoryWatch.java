@@ -1,10 +1,8 @@
 package io.minidote.cli.server;
 
 import com.sun.management.ThreadMXBean;
-import io.minidote.budget.MemoryBudget;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.RedisDoor;
-import io.minidote.doors.sockets.Transport;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.memory.MemoryPlan;
 import io.minidote.memory.MemoryUse;
@@ -43,8 +41,8 @@ final class MemoryWatch {
     private record Served(
             MemoryGuard guard, RedisDoor door, BooleanSupplier isLoading, LongSupplier weight) {}
 
-    private final MemoryBudget budget = ProcessMemory.BUDGET;
     private final MemoryPlan plan;
+    private final UntunedHeap untuned;
     private final Thread sizer =
             Thread.ofPlatform().daemon().name("minidote-heap").unstarted(this::run);
 
@@ -56,20 +54,19 @@ final class MemoryWatch {
 
     private MemoryWatch(MemoryPlan plan) {
         this.plan = plan;
+        untuned = new UntunedHeap(plan, this::awaitSnapshot);
     }
 
     static MemoryWatch start(MemoryPlan plan) {
-        ProcessMemory.own();
         var watch = new MemoryWatch(plan);
-        watch.budget.limitTo(plan.largestHeap());
-        Charges.use(watch.budget);
+        ProcessMemory.own(watch.untuned);
+        Charges.use(ProcessMemory.BUDGET);
         watch.sizer.start();
         return watch;
     }
 
     /// The node has read its data.
     void guard(Server server) {
-        budget.awaitSnapshotsWith(server.node().memoryGuard()::awaitSnapshot);
         served =
                 new Served(
                         server.node().memoryGuard(),
@@ -77,6 +74,11 @@ final class MemoryWatch {
                         () -> server.node().serving() instanceof Serving.NotYet,
                         () -> server.node().view().objects().weight());
         LockSupport.unpark(sizer);
+    }
+
+    private boolean awaitSnapshot() {
+        var node = served;
+        return node != null && node.guard().awaitSnapshot();
     }
 
     private void run() {
@@ -90,7 +92,11 @@ final class MemoryWatch {
             }
             return;
         }
-        budget.collectWith(heap.get()::collectYoung, heap.get()::collect);
+        var tuned = new TunedHeap(untuned, heap.get());
+        ProcessMemory.BUDGET.use(tuned);
+        if (Boolean.getBoolean("minidote.fixed-heap")) {
+            LOG.warn(fixedHeapWarning(untuned.largest(), plan));
+        }
         if (plan.total() > 0) {
             if (!heap.get().showsWaste()) {
                 LOG.warn(
@@ -104,9 +110,21 @@ final class MemoryWatch {
             Thread.ofPlatform()
                     .daemon()
                     .name("minidote-budget")
-                    .start(() -> persist(() -> measure(heap.get())));
+                    .start(() -> persist(() -> measure(tuned)));
         }
         persist(() -> size(heap.get()));
+    }
+
+    /// The launcher fixes the size from Java 26 on, where a marking no longer changes it.
+    static String fixedHeapWarning(long heap, MemoryPlan plan) {
+        var cause =
+                "this Java can't resize its heap on request, so the heap has a fixed size of %d MiB. "
+                        .formatted(heap >> 20);
+        return heap > plan.largestHeap()
+                ? cause
+                        + "The process may exceed memory.total: use Java 25, or add -Xmx%dm to the options of the JVM"
+                                .formatted(plan.total() / 2 >> 20)
+                : cause + "With Java 25 the node holds more data, and returns unused memory";
     }
 
     private interface Task {
@@ -127,31 +145,12 @@ final class MemoryWatch {
         }
     }
 
-    /// @param smallest the least size of the heap
-    private record Meter(G1Heap heap, long smallest) {
-        MemoryUse measure() {
-            var size = heap.size();
-            var resident = ResidentMemory.now();
-            var use =
-                    new MemoryUse(
-                            resident,
-                            Math.max(size, heap.size()),
-                            heap.occupied(),
-                            Runtime.getRuntime().maxMemory(),
-                            heap.outside(),
-                            Transport.bufferBytes());
-            return use.heap() <= smallest ? use.withTouchedHeap() : use;
-        }
-    }
-
-    private void measure(G1Heap heap) {
-        var meter = new Meter(heap, Long.parseLong(heap.option("MinHeapSize")));
-        budget.measureWith(() -> plan.headroom(meter.measure()));
+    private void measure(TunedHeap heap) {
         while (true) {
-            var use = meter.measure();
+            var use = heap.use();
             var headroom = plan.headroom(use);
             ceiling = headroom.ceiling();
-            budget.report(headroom);
+            heap.report(headroom);
             var node = served;
             if (node != null) {
                 node.door().trimCaches();

@@ -17,7 +17,7 @@ class HeapRoomTest {
     private static final int MINUTE = 240;
 
     /// Resizes itself as G1 does.
-    private static final class ModelHeap implements HeapRoom.Heap {
+    private static final class ModelHeap implements HeapRoom.Resizable {
         long size = 64 * MIB;
         long live = 20 * MIB;
         long garbage;

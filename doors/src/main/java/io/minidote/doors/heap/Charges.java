@@ -3,6 +3,7 @@ package io.minidote.doors.heap;
 import com.sun.management.ThreadMXBean;
 import io.minidote.budget.HeapFull;
 import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.PlainHeap;
 import io.minidote.budget.Price;
 import io.minidote.budget.Reservation;
 import io.minidote.replica.Writing;
@@ -41,9 +42,12 @@ public final class Charges extends Reservation implements AutoCloseable {
     /// Without a server, as in a tool, only the heap is a limit.
     private static volatile MemoryBudget budget =
             new MemoryBudget(
-                    Runtime.getRuntime().maxMemory(),
-                    () -> Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory(),
-                    System::gc);
+                    new PlainHeap(
+                            Runtime.getRuntime().maxMemory(),
+                            () ->
+                                    Runtime.getRuntime().totalMemory()
+                                            - Runtime.getRuntime().freeMemory(),
+                            System::gc));
 
     private final MemoryBudget source = budget;
 

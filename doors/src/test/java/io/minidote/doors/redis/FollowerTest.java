@@ -3,6 +3,7 @@ package io.minidote.doors.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.PlainHeap;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.protocol.Limits;
 import io.minidote.programs.Cases;
@@ -488,7 +489,7 @@ return all
         follow(Program.VALKEY);
         catchUp();
         var usual = Charges.budget();
-        Charges.use(new MemoryBudget(256 << 10, () -> 0, () -> {}));
+        Charges.use(new MemoryBudget(new PlainHeap(256 << 10, () -> 0, () -> {})));
         try {
             a.ask("XTRIM", "x", "MAXLEN", "1800");
             a.ask("LTRIM", "list", "1200", "-1");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
 import io.minidote.base.Bytes;
+import io.minidote.budget.FakeHeap;
 import io.minidote.budget.MemoryBudget;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Attempt;
@@ -55,7 +56,8 @@ class ReservationsTest {
     private static final long UNCHARGED = 3 << 19;
 
     private static final String WITHOUT_DATA = "- ";
-    private static final Pattern OF_BUDGET = Pattern.compile("(Charges|Reservation|Budget|Test)$");
+    private static final Pattern OF_BUDGET =
+            Pattern.compile("(Charges|Reservation|Budget|FakeHeap|Test)$");
     private static final String MEASURED = "measured";
 
     /// The places that charge the words of a request, whatever its command.
@@ -74,7 +76,9 @@ class ReservationsTest {
     private static final MemoryBudget USUAL = Charges.budget();
 
     /// It is always full, so each question becomes a trial.
-    private static final MemoryBudget BUDGET = new MemoryBudget(HEAP, () -> HEAP, () -> {});
+    private static final FakeHeap FULL = new FakeHeap(HEAP, () -> HEAP);
+
+    private static final MemoryBudget BUDGET = new MemoryBudget(FULL);
 
     private static final List<Run> RUNS = new ArrayList<>();
     private static final Set<String> PLACES = new CopyOnWriteArraySet<>();
@@ -91,7 +95,7 @@ class ReservationsTest {
 
     @BeforeAll
     static void runEachSample() throws IOException {
-        BUDGET.tryWith(ReservationsTest::hasRoom);
+        FULL.trial = ReservationsTest::hasRoom;
         Charges.use(BUDGET);
         node = Replicas.running(Layout.VALUES, "a").node("a");
         var manner = Commands.TABLE.asked(words(List.of("SET"))).orElseThrow().manner();

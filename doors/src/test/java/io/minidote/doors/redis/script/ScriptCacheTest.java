@@ -3,13 +3,15 @@ package io.minidote.doors.redis.script;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.budget.FakeHeap;
 import io.minidote.budget.Headroom;
 import io.minidote.budget.MemoryBudget;
 import org.junit.jupiter.api.Test;
 
 class ScriptCacheTest {
 
-    private final MemoryBudget budget = new MemoryBudget(12L << 30, () -> 0, () -> {});
+    private final FakeHeap heap = new FakeHeap(12L << 30, () -> 0);
+    private final MemoryBudget budget = new MemoryBudget(heap);
     private final ScriptCache cache = new ScriptCache(budget);
 
     @Test
@@ -35,7 +37,7 @@ class ScriptCacheTest {
 
     @Test
     void cacheFollowsTheBudgetAndYieldsToData() {
-        budget.limitTo(16 << 20);
+        heap.size = 16 << 20;
         var small = new ScriptCache(budget);
         for (var i = 0; i < 100; i++) {
             small.add(Bytes.of("return '" + "x".repeat(25_000) + i + "'"));
@@ -43,7 +45,7 @@ class ScriptCacheTest {
         var latest = small.add(Bytes.of("return 1"));
         assertThat(held()).isBetween(900_000L, 1L << 20);
 
-        budget.report(new Headroom(12L << 30, 16 << 20, 0, 2 << 20, 15 << 20));
+        heap.latest = new Headroom(12L << 30, 16 << 20, 0, 2 << 20, 15 << 20);
         small.trim();
         assertThat(held()).isLessThanOrEqualTo(1L << 17);
         assertThat(small.find(latest.hash())).isPresent();

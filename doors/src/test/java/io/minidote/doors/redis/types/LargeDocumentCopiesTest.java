@@ -6,6 +6,7 @@ import com.sun.management.ThreadMXBean;
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
 import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.PlainHeap;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
@@ -114,7 +115,7 @@ class LargeDocumentCopiesTest {
     @Test
     void documentIsReplacedIfItsComparisonHasNoRoom() {
         var usual = Charges.budget();
-        Charges.use(new MemoryBudget(text.length(), () -> 0, () -> {}));
+        Charges.use(new MemoryBudget(new PlainHeap(text.length(), () -> 0, () -> {})));
         try {
             assertThat(
                             streamed(out ->

@@ -7,6 +7,7 @@ import io.minidote.base.Bytes;
 import io.minidote.budget.Claim;
 import io.minidote.budget.HeapFull;
 import io.minidote.budget.MemoryBudget;
+import io.minidote.budget.PlainHeap;
 import io.minidote.crdt.json.path.JsonPath;
 import io.minidote.doors.heap.Charges;
 import io.minidote.json.JsonText;
@@ -24,7 +25,7 @@ class JsonRequestsTest {
         var few = JsonPath.parse(Bytes.of("$[:20000]"));
         var many = JsonPath.parse(Bytes.of("$[*]"));
         var used = new AtomicLong();
-        var memory = new MemoryBudget(256L << 20, used::get, () -> {});
+        var memory = new MemoryBudget(new PlainHeap(256L << 20, used::get, () -> {}));
         used.set(memory.free(Claim.REQUEST) - (8 << 20));
         var usual = Charges.budget();
         Charges.use(memory);
