@@ -2,7 +2,7 @@
 
 # Sets `lines` to those of the file $1, which may have any line ends, in UTF-8 or UTF-16.
 read_lines() {
-    local text IFS=$'\n'
+    local text line
     if [ -d "$1" ] || [ ! -r "$1" ]; then
         say "minidote: $1 is no file that this user can read"
         exit 2
@@ -17,12 +17,16 @@ read_lines() {
             exit 2
         }
     fi
-    text=${text//$'\r\n'/$'\n'}
-    text=" ${text//[$'\r\n']/$'\n' }" # the spaces keep empty lines
-    set -f
-    # shellcheck disable=SC2206
-    lines=($text)
-    set +f
+    # Bash 3.2, which macOS has, needs seconds to replace the line ends of a whole file.
+    lines=()
+    while IFS='' read -r line; do
+        line=${line%$'\r'}
+        while [[ $line == *$'\r'* ]]; do
+            lines+=("${line%%$'\r'*}")
+            line=${line#*$'\r'}
+        done
+        lines+=("$line")
+    done < <(printf '%s\n' "$text")
 }
 
 # Sets `option` to $1. A size with a fraction, which the JVM refuses, becomes KiB: -Xmx1.5g.
@@ -60,7 +64,7 @@ read_jvm_options() {
     read_lines "$1"
     for line in "${lines[@]}"; do
         number=$((number + 1))
-        line=${line#$' \xef\xbb\xbf'}
+        line=${line#$'\xef\xbb\xbf'}
         line=${line#"${line%%[![:space:]]*}"}
         line=${line%%[[:space:]]#*}
         line=${line%"${line##*[![:space:]]}"}

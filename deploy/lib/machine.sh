@@ -50,12 +50,34 @@ apply_control_group() {
     fi
 }
 
+# Whether the system gives huge pages on request, and they are small enough for a heap that shrinks.
+# With pages of 64 KiB, as on some ARM servers, a huge page has 512 MiB.
+# $1: the folder with sys, for tests.
+has_huge_pages() {
+    local folder=${1:-}/sys/kernel/mm/transparent_hugepage modes bytes
+    { read -r modes <"$folder/enabled" && read -r bytes <"$folder/hpage_pmd_size"; } 2>/dev/null &&
+        [[ $modes == *'[madvise]'* ]] && ((bytes <= 2 << 20))
+}
+
 # Sets `heap_option` to the option for a heap of $1 percent of `memory`.
 limit_heap() {
     heap_option=-XX:MaxRAMPercentage=$1
     if ((memory < hard_limit)); then
         local share=$(($1 * 10000 * (memory >> 10) / (hard_limit >> 10)))
         printf -v heap_option -- '-XX:MaxRAMPercentage=%d.%04d' $((share / 10000)) $((share % 10000))
+    fi
+}
+
+# Gives the heap a minimum that equals its maximum: the operator's size, or else half of `memory`.
+# $1: the operator's options, with a space before each.
+fix_heap() {
+    local maximum='.* (-Xmx|-XX:MaxHeapSize=)([0-9]+[kKmMgGtT]?)'
+    if [[ $1 == *' -Xms'* || $1 =~ (Min|Initial)HeapSize=|RAMPercentage= ]]; then
+        : # the operator has chosen a minimum, or a share whose size only the JVM knows
+    elif [[ $1 =~ $maximum ]]; then
+        java_options+=("-Xms${BASH_REMATCH[2]}")
+    elif ((memory > 0)); then
+        java_options+=("-Xms$((memory >> 21))m" "-Xmx$((memory >> 21))m")
     fi
 }
 

@@ -3,6 +3,7 @@ package io.minidote.cli;
 import io.minidote.client.CommandFailed;
 import io.minidote.client.DurationConverter;
 import io.minidote.client.ExitCode;
+import io.minidote.doors.sockets.PortProbe;
 import io.minidote.link.Bandwidth;
 import io.minidote.link.tcp.Hellos;
 import io.minidote.local.ClusterCertificate;
@@ -203,7 +204,7 @@ final class ClusterCommand implements Callable<Integer> {
         if (data != null) {
             return run(data.toAbsolutePath(), () -> {});
         }
-        var temporary = Files.createTempDirectory("minidote-cluster-");
+        var temporary = Folders.temporary("minidote-cluster-");
         return run(temporary, () -> delete(temporary));
     }
 
@@ -502,6 +503,7 @@ final class ClusterCommand implements Callable<Integer> {
     private void demandFree(String option, int first) throws IOException {
         for (var port : ports(first)) {
             try (var socket = new ServerSocket()) {
+                PortProbe.requireFree(NodePlace.HOST, port);
                 socket.setReuseAddress(true);
                 socket.bind(new InetSocketAddress(InetAddress.getByName(NodePlace.HOST), port));
             } catch (BindException taken) {

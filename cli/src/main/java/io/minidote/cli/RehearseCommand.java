@@ -10,7 +10,6 @@ import io.minidote.client.RespConnection;
 import io.minidote.local.Folders;
 import io.minidote.local.NodePlace;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,7 +54,7 @@ final class RehearseCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        var folder = Files.createTempDirectory("minidote-rehearsal-");
+        var folder = Folders.temporary("minidote-rehearsal-");
         try (var sites = new SampleSites(folder)) {
             var servers = new ArrayList<Server>();
             for (var member = 0; member < SampleSites.SIZE; member++) {

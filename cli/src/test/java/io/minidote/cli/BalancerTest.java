@@ -7,6 +7,7 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpHandlers;
 import com.sun.net.httpserver.HttpServer;
 import io.minidote.local.FreePorts;
+import io.minidote.programs.Loopback;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,6 +35,7 @@ class BalancerTest {
     @Test
     void bothFilesFollowANameToItsNewAddress(@TempDir Path folder) throws Exception {
         Program.OPENSSL.require();
+        Loopback.require("127.0.1.2", "127.0.1.3");
         Said.by("init", "--shards", "2", "--nodes", "a@db.example", folder.toString());
         var ports = FreePorts.find(3);
         var place = "ipv4@localhost:%1$d port %1$d".formatted(ports.getFirst());

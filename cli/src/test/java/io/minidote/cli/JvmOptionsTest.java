@@ -99,8 +99,42 @@ class JvmOptionsTest {
     void namedJavaOfAnUntestedVersionGetsNoTuning() throws Exception {
         assertThat(arguments("25.0.3", "bin/minidote serve")).contains("-XX:G1", "-XX:+Unlock");
         assertThat(arguments("27-ea", "bin/minidote serve"))
-                .contains("-XX:+UseG1GC", "-Dminidote.elastic-heap", "-XX:NewSize=")
+                .contains("-XX:+UseG1GC", "-XX:NewSize=")
                 .doesNotContain("-XX:G1", "-XX:+Unlock", "AOT", "Compiler", "Inline");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-XX:MaxRAM=4g, -Xms2048m -Xmx2048m",
+        "-Xmx700m, -Xms700m",
+        "-XX:MaxHeapSize=1g, -Xms1g"
+    })
+    void nodeOnJava26GetsAHeapOfFixedSize(String options, String sizes) throws Exception {
+        assertThat(arguments("26", "MINIDOTE_JAVA_OPTS='%s' bin/minidote serve".formatted(options)))
+                .contains(" -Dminidote.fixed-heap=true %s ".formatted(sizes))
+                .doesNotContain("elastic-heap", "InitialHeapSize");
+    }
+
+    @Test
+    void startCacheOfAnotherPlatformIsNotUsed() throws Exception {
+        var serve =
+                "echo x >lib/start-25-Linux-x86_64.aot; printf 'OS_NAME=\"%s\"\\nOS_ARCH=\"%s\"' >>java/release; bin/minidote serve";
+        assertThat(arguments("25", serve.formatted("Linux", "x86_64"))).contains("-XX:AOTCache=");
+        assertThat(arguments("25", serve.formatted("Linux", "aarch64"))).doesNotContain("AOTCache");
+        assertThat(arguments("25", serve.formatted("Darwin", "x86_64"))).doesNotContain("AOTCache");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "always [madvise] never, 2097152, true",
+        "always [madvise] never, 536870912, false",
+        "always madvise [never], 2097152, false"
+    })
+    void onlySmallHugePagesAreUsed(String modes, String bytes, String areUsed) throws Exception {
+        write("sys/kernel/mm/transparent_hugepage/enabled", modes);
+        write("sys/kernel/mm/transparent_hugepage/hpage_pmd_size", bytes);
+        var commands = ". \"$DEPLOY/lib/machine.sh\"; has_huge_pages . && echo true || echo false";
+        assertThat(new Shell(folder).run(commands)).isEqualTo(areUsed);
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.minidote.client.Reply;
 import io.minidote.client.RespConnection;
 import io.minidote.local.FreePorts;
+import io.minidote.programs.Loopback;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.net.URI;
@@ -67,6 +68,7 @@ class ThreeContainersTest {
     @BeforeEach
     void prepare() throws Exception {
         Program.OPENSSL.require();
+        Loopback.require(pods.stream().map(Pod::host).toArray(String[]::new));
         image = new ContainerImage(folder.resolve("image"));
         image.build();
         for (var document :
@@ -113,6 +115,7 @@ class ThreeContainersTest {
 
     @Test
     void threeNodesTakeWritesThroughARollingRestart() throws Exception {
+        checkImage();
         start(pods.getFirst());
         assertThat(probe(pods.getFirst(), "readinessProbe")).isEqualTo(503);
         start(pods.get(1));
@@ -147,6 +150,16 @@ class ThreeContainersTest {
                         assertThat(get(pods.getFirst(), "/metrics").body())
                                 .contains("\nminidote_copies_reachable 0"));
         assertThat(call(pods.getFirst(), "INCR", "count").toString()).contains("NOREPLICAS");
+    }
+
+    /// The image has the modules for agents, and licences outside of the folder that slim images
+    /// drop.
+    private void checkImage() throws IOException {
+        var look =
+                "cd /usr/lib/minidote && runtime/bin/java --list-modules && ls licenses runtime/legal/java.base";
+        assertThat(image.run(List.of(), List.of("sh", "-c", look)).expect(0))
+                .contains("jdk.management.agent@", "jdk.httpserver@")
+                .contains("LGPL-2.1.txt", "zstd.txt", "slf4j.txt", "ASSEMBLY_EXCEPTION");
     }
 
     private void checkProcess(Pod pod) {

@@ -11,6 +11,7 @@ import io.minidote.local.NodePlace;
 import io.minidote.local.NodeProcess;
 import io.minidote.local.SlowLinks;
 import io.minidote.programs.Child;
+import io.minidote.programs.Loopback;
 import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,6 +43,7 @@ final class ThreeSites implements AutoCloseable {
 
     ThreeSites(Path folder) throws IOException {
         Program.OPENSSL.require();
+        Loopback.require(NETWORK + 1, NETWORK + 2, NETWORK + 3);
         this.folder = folder;
         var machines = new StringJoiner(",");
         for (var site : ALL) {

@@ -1,5 +1,7 @@
 package io.minidote.local;
 
+import io.minidote.client.CommandFailed;
+import io.minidote.client.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +22,22 @@ public final class Folders {
             for (var path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.delete(path);
             }
+        }
+    }
+
+    /// Makes a new folder for temporary files.
+    ///
+    /// @throws CommandFailed with the remedy, if that is not possible
+    public static Path temporary(String prefix) {
+        var parent = Path.of(System.getProperty("java.io.tmpdir"));
+        try {
+            return Files.createTempDirectory(parent, prefix);
+        } catch (IOException refused) {
+            throw new CommandFailed(
+                    ExitCode.FAILED,
+                    "cannot make a temporary folder in %s; set TMPDIR to a folder that you can write to"
+                            .formatted(parent),
+                    refused);
         }
     }
 }

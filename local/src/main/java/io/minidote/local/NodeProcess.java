@@ -71,6 +71,7 @@ public final class NodeProcess {
                     "-XX:FreqInlineSize=",
                     "-Dminidote.memory=",
                     "--add-modules=jdk.incubator.",
+                    "-Djava.io.tmpdir=",
                     "-Dio.netty.",
                     "-Xlog:",
                     "--enable-native-access");

@@ -5,7 +5,6 @@ import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +32,7 @@ public final class Demo {
     ///
     /// @return whether everything held
     public boolean run() throws IOException, InterruptedException {
-        var folder = Files.createTempDirectory("minidote-demo-");
+        var folder = Folders.temporary("minidote-demo-");
         var held = false;
         try {
             held = run(folder);

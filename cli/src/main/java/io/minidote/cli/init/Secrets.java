@@ -28,7 +28,7 @@ final class Secrets implements AutoCloseable {
 
     private final Path folder;
     private final EdgePlan edges;
-    private final Path made = Files.createTempDirectory("minidote-init-");
+    private final Path made = Folders.temporary("minidote-init-");
 
     /// @param folder of the cluster
     /// @param edges of the cluster; each gets a certificate for its role, and a password of its own

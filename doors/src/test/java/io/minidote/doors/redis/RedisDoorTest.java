@@ -14,6 +14,7 @@ import io.minidote.doors.redis.options.Admin;
 import io.minidote.doors.redis.options.NodeInfo;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.programs.Loopback;
 import io.minidote.replica.Response;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -409,6 +410,7 @@ class RedisDoorTest extends OneDoor {
     /// Named as in Redis's `bind`: one behind a `-` that can't be had is left out.
     @Test
     void aDoorListensAtSeveralAddresses() throws IOException {
+        Loopback.require("127.0.0.2", "127.0.0.3");
         var options = RedisDoorOptions.at(0).with(it -> it.host = "127.0.0.1 127.0.0.2,-127.0.0.1");
         var node = Replicas.running("a").node("a");
         try (var door = RedisDoor.open(options, node, Admin.none(), NodeInfo.none())) {

@@ -12,6 +12,7 @@ import io.minidote.link.PeerAddress;
 import io.minidote.link.Place;
 import io.minidote.link.Ports;
 import io.minidote.link.Recorder;
+import io.minidote.programs.Loopback;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -19,8 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -44,8 +43,8 @@ abstract class DiscoveryContract extends LinkContract {
 
     /// One name, many addresses, and others after a while: as a headless service has them.
     @Test
-    @EnabledOnOs(value = OS.LINUX, disabledReason = "needs more than one loopback address")
     void oneNameMayStandForManyAndForOthersLater() throws Exception {
+        Loopback.require("127.0.0.2", "127.0.0.3");
         var port = Ports.free();
         var service = new Service();
         var join = List.of(new Place("minidote", port));

@@ -11,6 +11,7 @@ import io.minidote.client.CommandFailed;
 import io.minidote.client.Environment;
 import io.minidote.client.ExitCode;
 import io.minidote.client.PluginCommand;
+import io.minidote.local.Folders;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -236,9 +237,7 @@ public final class BenchCommand implements PluginCommand {
         var scale = scale();
         var choice = choice();
         var results =
-                folder != null
-                        ? folder.toAbsolutePath()
-                        : Files.createTempDirectory("minidote-bench-");
+                folder != null ? folder.toAbsolutePath() : Folders.temporary("minidote-bench-");
         var options =
                 new BenchOptions(
                         rounds,

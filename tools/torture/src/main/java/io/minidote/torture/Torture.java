@@ -1,6 +1,7 @@
 package io.minidote.torture;
 
 import io.minidote.history.Outcome;
+import io.minidote.local.Folders;
 import io.minidote.torture.client.Client;
 import io.minidote.torture.client.FinalReads;
 import io.minidote.torture.client.Keys;
@@ -100,7 +101,7 @@ public final class Torture {
     private Path folder() throws IOException {
         return options.folder().isPresent()
                 ? Files.createDirectories(options.folder().get())
-                : Files.createTempDirectory(DeadRuns.FOLDER);
+                : Folders.temporary(DeadRuns.FOLDER);
     }
 
     /// Interrupts the thread of the run, which cleans up: only it knows all resources.
