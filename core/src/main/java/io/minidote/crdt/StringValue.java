@@ -505,7 +505,7 @@ public record StringValue(Adjusted<Bytes> adjusted, Edits edits)
                                     .map(base -> new OriginTotals.Seen(base.origin(), base.total()))
                                     .toList();
                     if (!sawAllChanges(seen)) {
-                        original.note("it is applied after concurrent edits or increments");
+                        original.noteOnce("it is applied after concurrent edits or increments");
                     }
                     yield string.prepare(edit, original.self());
                 }

@@ -5,21 +5,32 @@ import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Evictor;
 import io.minidote.engine.write.Writer;
+import io.minidote.execution.ArchiveReplay;
 import io.minidote.execution.Parts;
 import io.minidote.execution.ReissueDraft;
 import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Input;
+import io.minidote.replica.ReissueResult;
+import io.minidote.replica.ReissueResult.Remark;
 import io.minidote.replica.Response;
+import io.minidote.state.ArchivedKeys;
+import io.minidote.state.Location;
 import io.minidote.state.SealedAnswer;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
+import io.minidote.transaction.UnsentUpdate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +40,16 @@ import org.jspecify.annotations.Nullable;
 ///
 /// That is certain once the earlier replica is retired here, and so are all later ones that may
 /// have reissued the update. What another side of a partition reissued does not count.
+///
+/// Each update of a request gets a transaction of its own, and all share one sync. The request ends
+/// at the first update with an obstacle, so the order is kept.
 final class ReissueHandler {
+
+    private sealed interface Obstacle {}
+
+    private record NotNow(Response response) implements Obstacle {}
+
+    private record Unstored(Remark remark) implements Obstacle {}
 
     private final ReplicaContext context;
     private final Writer writer;
@@ -44,26 +64,64 @@ final class ReissueHandler {
     }
 
     void reissue(Input.Reissue request) {
-        var update = request.update();
-        var original = ReissuedDots.original(update);
-        var earlier = new TreeSet<>(request.since());
-        earlier.add(update.last().replica());
-        earlier.add(original.replica());
         if (!context.lifecycle.serves() || context.lifecycle.isLeaving()) {
             context.reply(request.id(), new Response.Loading(context.lifecycle.progress()));
-        } else if (has(update.last()) || has(original)) {
-            writer.replyUpdated(request.id(), 0);
-        } else if (!context.membership().retired().keySet().containsAll(earlier)) {
-            earlier.forEach(this::forget);
-            context.reply(
-                    request.id(), new Response.Loading("an earlier replica is being forgotten"));
-        } else {
-            reissue(request, update.dots() > Frame.MAX_DOTS, true);
+            return;
         }
+        var updates = request.updates();
+        var replay = new ArchiveReplay(request.keys());
+        var passed = 0;
+        Obstacle obstacle = null;
+        for (var unsent : updates) {
+            if (isMissing(unsent)) {
+                if (passed > 0 && writer.mustAppendFirst()) {
+                    break;
+                }
+                obstacle = reissue(request, unsent);
+                if (obstacle != null) {
+                    break;
+                }
+            }
+            replay.pass(unsent.archived(), unsent.update().time());
+            passed++;
+        }
+        if (passed == 0 && obstacle instanceof NotNow(var response)) {
+            context.reply(request.id(), response);
+            return;
+        }
+        var remarks =
+                obstacle instanceof Unstored(var first)
+                        ? preview(request, first, updates.subList(passed + 1, updates.size()))
+                        : List.<Remark>of();
+        writer.replyUpdated(request.id(), new ReissueResult(passed, remarks));
+    }
+
+    private boolean isMissing(UnsentUpdate unsent) {
+        return unsent.isOpen()
+                && !has(unsent.update().last())
+                && !has(ReissuedDots.original(unsent.update()));
     }
 
     private boolean has(Dot last) {
         return context.delivered().contains(last) || context.membership().hasReissued(last);
+    }
+
+    /// The replicas that have issued an update, or may have reissued it, and are not retired.
+    private SortedSet<ReplicaId> unretired(UnsentUpdate unsent) {
+        var earlier = new TreeSet<>(unsent.since());
+        earlier.add(unsent.update().last().replica());
+        earlier.add(ReissuedDots.original(unsent.update()).replica());
+        earlier.removeIf(context.membership().retired()::containsKey);
+        return earlier;
+    }
+
+    private @Nullable Obstacle reissue(Input.Reissue request, UnsentUpdate unsent) {
+        var awaited = unretired(unsent);
+        if (!awaited.isEmpty()) {
+            awaited.forEach(this::forget);
+            return new NotNow(new Response.Loading("an earlier replica is being forgotten"));
+        }
+        return reissue(request, unsent, unsent.update().dots() > Frame.MAX_DOTS, true);
     }
 
     private void forget(ReplicaId earlier) {
@@ -74,42 +132,28 @@ final class ReissueHandler {
         }
     }
 
-    /// If the client has meanwhile repeated the request at another replica, the transaction has no
-    /// effects: they are there, and it only records that nothing of the update is missing.
-    ///
     /// @param mayLeave whether lost lives have yet to be left
-    private void reissue(Input.Reissue request, boolean inParts, boolean mayLeave) {
+    private @Nullable Obstacle reissue(
+            Input.Reissue request, UnsentUpdate unsent, boolean inParts, boolean mayLeave) {
         if (inParts && !writer.parts.arePossible()) {
-            context.reply(request.id(), new Response.Loading(writer.notYet()));
-            return;
+            return new NotNow(new Response.Loading(writer.notYet()));
         }
         writer.endShared();
-        var update = request.update();
+        var update = unsent.update();
         var first = context.nextDot().plus(inParts ? Parts.DOTS : 0);
-        var seen = context.delivered().with(context.self, first.counter() - 1);
-        var isElsewhere = isAnswered(update);
-        var draft =
-                new ReissueDraft(
-                        context.state,
-                        isElsewhere ? update.with(update.payload().only(_ -> false)) : update,
-                        request.dots(),
-                        request.keys(),
-                        new Stamp(first, first, seen, time(update)),
-                        context.time.expiry());
-        var refusal = refusal(request, draft);
-        if (refusal == null || refusal instanceof Response.NotReissued) {
+        var draft = draft(update, first, request.dots(), request.keys());
+        var obstacle = obstacle(unsent, draft);
+        if (!(obstacle instanceof NotNow)) {
             floor.hold();
         }
-        if (refusal != null) {
-            context.reply(request.id(), refusal);
-            return;
+        if (obstacle != null) {
+            return obstacle;
         }
         if (mayLeave && !draft.lostLives().isEmpty() && writer.mayWrite(draft.lostLives())) {
-            leave(draft.lostLives(), request.dots())
-                    .ifPresentOrElse(
-                            notNow -> context.reply(request.id(), notNow),
-                            () -> reissue(request, inParts, false));
-            return;
+            var refusal = leave(draft.lostLives(), request.dots());
+            return refusal.isPresent()
+                    ? new NotNow(refusal.get())
+                    : reissue(request, unsent, inParts, false);
         }
         var original = ReissuedDots.original(update);
         var reissued =
@@ -118,25 +162,100 @@ final class ReissueHandler {
                         original.counter(),
                         time(update),
                         draft.effects(),
-                        isElsewhere ? Optional.empty() : update.payload().once());
-        refusal =
+                        isAnswered(update) ? Optional.empty() : update.payload().once());
+        var refusal =
                 inParts
-                        ? writer.parts.issue(reissued, update.dots(), seen)
+                        ? writer.parts.issue(reissued, update.dots(), before(first))
                         : writer.issue(reissued, update.dots()).orElse(null);
         if (refusal instanceof Response.Refused && !inParts && writer.parts.arePossible()) {
-            reissue(request, true, false); // it is too long for a frame
-        } else if (refusal instanceof Response.Refused(var tooLong)) {
+            return reissue(request, unsent, true, false); // it is too long for a frame
+        }
+        if (refusal instanceof Response.Refused(var tooLong)) {
             // Each further attempt would fail too, and hold up all later updates.
             var why = new TreeMap<Integer, String>();
             why.put(0, tooLong);
-            context.reply(request.id(), new Response.NotReissued(why, true));
-        } else if (refusal != null) {
-            context.reply(request.id(), refusal);
-        } else {
-            var last = first.plus(update.dots() - 1L);
-            writer.replyUpdated(request.id(), new ReissuedDots.Span(original, last, update.dots()));
-            evictor.afterPeers();
+            return new Unstored(new Remark(unsent, why, true));
         }
+        if (refusal != null) {
+            return new NotNow(refusal);
+        }
+        var last = first.plus(update.dots() - 1L);
+        request.dots().add(new ReissuedDots.Span(original, last, update.dots()));
+        evictor.afterPeers();
+        return null;
+    }
+
+    /// If the client has meanwhile repeated the request at another replica, the draft has no
+    /// effects: they are there, and its transaction only records that nothing is missing.
+    private ReissueDraft draft(
+            Tagged<Transaction> update, Dot first, ReissuedDots dots, ArchivedKeys keys) {
+        return new ReissueDraft(
+                context.state,
+                isAnswered(update) ? update.with(update.payload().only(_ -> false)) : update,
+                dots,
+                keys,
+                new Stamp(first, first, before(first), time(update)),
+                context.time.expiry());
+    }
+
+    private VectorClock before(Dot first) {
+        return context.delivered().with(context.self, first.counter() - 1);
+    }
+
+    /// Finds further remarks, so that the caller stores many with one sync. An update is drafted
+    /// ahead of its turn only if no update before it may still change one of its keys.
+    ///
+    /// @param later the updates behind that of `first`
+    private List<Remark> preview(Input.Reissue request, Remark first, List<UnsentUpdate> later) {
+        var remarks = new ArrayList<>(List.of(first));
+        var met = new HashSet<>(locations(first.on())); // never iterated
+        var changing = new HashSet<Location>(); // never iterated
+        if (!first.isListed() && changesKeys(blindDraft(request, first.on()))) {
+            changing.addAll(locations(first.on()));
+        }
+        for (var unsent : later) {
+            var keys = locations(unsent);
+            var isFirstOfKeys = Collections.disjoint(met, keys);
+            met.addAll(keys);
+            if (!isMissing(unsent)) {
+                continue;
+            }
+            if (!Collections.disjoint(changing, keys)
+                    || !unretired(unsent).isEmpty()
+                    || !unsent.beginPreview()) {
+                changing.addAll(keys);
+                continue;
+            }
+            var draft =
+                    isFirstOfKeys
+                            ? draft(
+                                    unsent.update(),
+                                    context.nextDot(),
+                                    request.dots(),
+                                    request.keys())
+                            : blindDraft(request, unsent);
+            if (changesKeys(draft)) {
+                changing.addAll(keys);
+            }
+            if (isFirstOfKeys || !changesKeys(draft)) {
+                remark(unsent, draft).ifPresent(remarks::add);
+            }
+        }
+        return remarks;
+    }
+
+    /// A draft without the archived keys, which follow only the updates that are passed.
+    private ReissueDraft blindDraft(Input.Reissue request, UnsentUpdate unsent) {
+        return draft(unsent.update(), context.nextDot(), request.dots(), new ArchivedKeys());
+    }
+
+    private static boolean changesKeys(ReissueDraft draft) {
+        return draft.refusals().isEmpty()
+                && !(draft.effects().isEmpty() && draft.lostLives().isEmpty());
+    }
+
+    private static List<Location> locations(UnsentUpdate unsent) {
+        return unsent.archived().effects().stream().map(it -> Location.of(it.key())).toList();
     }
 
     /// Returns the refusal, if there is one. Each life has its own transaction, so that it fits a
@@ -163,20 +282,24 @@ final class ReissueHandler {
                 .isPresent();
     }
 
-    /// Notes are stored before their update is reissued: after a crash nothing could tell them.
-    private @Nullable Response refusal(Input.Reissue request, ReissueDraft draft) {
+    private @Nullable Obstacle obstacle(UnsentUpdate unsent, ReissueDraft draft) {
+        if (draft.refusals().isEmpty() && !writer.mayWrite(draft.effects())) {
+            return new NotNow(new Response.Loading(writer.notYet()));
+        }
+        if (draft.refusals().isEmpty()
+                && !evictor.admitsReissued(draft.effects(), draft.growth())) {
+            return new NotNow(evictor.refusal());
+        }
+        return remark(unsent, draft).map(Unstored::new).orElse(null);
+    }
+
+    private static Optional<Remark> remark(UnsentUpdate unsent, ReissueDraft draft) {
         if (!draft.refusals().isEmpty()) {
-            return new Response.NotReissued(draft.refusals(), true);
-        }
-        if (!writer.mayWrite(draft.effects())) {
-            return new Response.Loading(writer.notYet());
-        }
-        if (!evictor.admitsReissued(draft.effects(), draft.growth())) {
-            return evictor.refusal();
+            return Optional.of(new Remark(unsent, draft.refusals(), true));
         }
         var notes = new TreeMap<>(draft.notes());
-        notes.keySet().removeAll(request.noted());
-        return notes.isEmpty() ? null : new Response.NotReissued(notes, false);
+        notes.keySet().removeIf(unsent::isNoted);
+        return notes.isEmpty() ? Optional.empty() : Optional.of(new Remark(unsent, notes, false));
     }
 
     private static HybridTime time(Tagged<Transaction> update) {

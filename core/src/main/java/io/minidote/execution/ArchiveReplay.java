@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
@@ -17,13 +18,14 @@ import io.minidote.transaction.Transaction;
 /// update has been reissued or listed.
 public final class ArchiveReplay {
 
-    private final ArchivedKeys keys = new ArchivedKeys();
+    private final ArchivedKeys keys;
 
-    public ArchivedKeys keys() {
-        return keys;
+    public ArchiveReplay(ArchivedKeys keys) {
+        this.keys = keys;
     }
 
     public void expect(Transaction unsent) {
+        keys.addUnsentChanges(unsent.effects().size());
         NamedChange.forEach(unsent, change -> keys.expect(change.name()));
     }
 
@@ -78,13 +80,27 @@ public final class ArchiveReplay {
                 });
     }
 
-    public void pass(Transaction unsent) {
+    /// @param time that of the update
+    public void pass(Transaction unsent, HybridTime time) {
+        keys.addUnsentChanges(-unsent.effects().size());
         NamedChange.forEach(
                 unsent,
                 change -> {
+                    if (creates(change, time)) {
+                        keys.addCreated(change.toText());
+                    }
                     keys.pass(change.name());
                     follow(change);
                 });
+    }
+
+    /// A new key stands for its fields.
+    private boolean creates(NamedChange change, HybridTime time) {
+        var name = change.name();
+        var until = keys.until(change.key(), name).orElse(Long.MAX_VALUE);
+        return keys.isExpected(name)
+                && !(keys.isShared(name) && until > time.millis())
+                && (change.field().isEmpty() || keys.isShared(change.key()));
     }
 
     private void follow(NamedChange change) {

@@ -28,7 +28,7 @@ import java.util.function.BiConsumer;
 /// noted: a winning one would have dropped the update.
 final class ConcurrentRemovals {
 
-    private static final String REMOVED =
+    static final String REMOVED =
             "its earlier content may have been removed, replaced or collected meanwhile";
 
     private static final String PERSISTED =

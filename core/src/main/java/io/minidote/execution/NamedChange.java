@@ -70,6 +70,11 @@ record NamedChange(
         return field.isPresent() ? NewNames.field(location, field.get()) : key();
     }
 
+    /// The name of the key or field, for an operator.
+    String toText() {
+        return location.bucket() + "/" + location.key() + field.map(it -> " " + it).orElse("");
+    }
+
     boolean changesLife() {
         return type == Expiry.TYPE || type == Deletions.TYPE;
     }

@@ -84,7 +84,8 @@ public final class ReissueDraft {
                 note(i, Expiry.NO_CONTENT);
             }
         }
-        lostLives = new ConcurrentRemovals(state, keys, update, start.seen(), this::note).find();
+        lostLives =
+                new ConcurrentRemovals(state, keys, update, start.seen(), this::noteRemoval).find();
     }
 
     /// Effects that must be issued first, each in a transaction of its own: see
@@ -121,6 +122,13 @@ public final class ReissueDraft {
     private Slot slot(Location location) {
         var changed = slots.get(location);
         return changed == null ? state.slot(location) : changed;
+    }
+
+    /// The note on an assignment's conflict already says that the earlier content was replaced.
+    private void noteRemoval(int position, String note) {
+        if (!note.equals(ConcurrentRemovals.REMOVED) || !notes.containsKey(position)) {
+            note(position, note);
+        }
     }
 
     private void note(int position, String note) {

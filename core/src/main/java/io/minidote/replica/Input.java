@@ -6,7 +6,6 @@ import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Stability;
 import io.minidote.broadcast.StateChunk;
-import io.minidote.broadcast.Tagged;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.comparison.ComparisonSettings;
@@ -19,14 +18,12 @@ import io.minidote.state.LostWrites;
 import io.minidote.state.SavedState;
 import io.minidote.state.StrongRule;
 import io.minidote.transaction.ReissuedDots;
-import io.minidote.transaction.Transaction;
+import io.minidote.transaction.UnsentUpdate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Function;
 
 /// An event that a replica has to handle: a request, a message, a result of an [Action], the time.
@@ -239,26 +236,16 @@ public sealed interface Input {
     /// An [Action.Hash] has been carried out.
     record Hashed(HashJob.Result result) implements Input {}
 
-    /// Reissues an update of a forgotten predecessor that did not arrive in time. A repeated
-    /// request changes nothing. The result of [Response.Updated] is the [ReissuedDots.Span] of the
-    /// new transaction, if there is one.
+    /// Reissues updates of a forgotten predecessor that did not arrive in time, in their order. A
+    /// repeated request changes nothing. The result of [Response.Updated] is a [ReissueResult].
     ///
-    /// @param since the forgotten replicas between that one and this one: they may have reissued it
-    /// @param dots has all earlier reissues of this node
-    /// @param keys the state that the update had seen
-    /// @param noted the positions of the effects whose notes the caller has stored
-    record Reissue(
-            CallId id,
-            Tagged<Transaction> update,
-            List<ReplicaId> since,
-            ReissuedDots dots,
-            ArchivedKeys keys,
-            SortedSet<Integer> noted)
+    /// @param dots has all earlier reissues of this node, and gets the new ones
+    /// @param keys the state that the first update had seen; it follows the passed updates
+    record Reissue(CallId id, List<UnsentUpdate> updates, ReissuedDots dots, ArchivedKeys keys)
             implements Request {
 
         public Reissue {
-            since = List.copyOf(since);
-            noted = new TreeSet<>(noted);
+            updates = List.copyOf(updates);
         }
     }
 

@@ -6,10 +6,7 @@ import io.minidote.crdt.Key;
 import io.minidote.state.View;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 
 /// The answer to a request.
 public sealed interface Response {
@@ -53,17 +50,6 @@ public sealed interface Response {
     /// The other members have all data of this replica, and have removed it. The node must be
     /// stopped.
     record Left() implements Response {}
-
-    /// An update is not reissued, and nothing has changed. The caller has to list `why` first.
-    ///
-    /// @param why texts by the effect's position in the request, from 0
-    /// @param isFinal whether the update must not be reissued. Otherwise the texts are notes on
-    ///   conflicts, and the caller repeats the request with them
-    record NotReissued(SortedMap<Integer, String> why, boolean isFinal) implements Response {
-        public NotReissued {
-            why = Collections.unmodifiableSortedMap(new TreeMap<>(why));
-        }
-    }
 
     /// The request is not valid. Nothing has changed.
     ///

@@ -1,7 +1,9 @@
 package io.minidote.state;
 
 import io.minidote.base.LongSet;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 
@@ -30,11 +32,23 @@ public final class ArchivedKeys {
 
     private final Map<Long, Life> lives = new HashMap<>(); // never iterated
     private final Map<Long, Long> cleared = new HashMap<>(); // never iterated
+    private final List<String> created = new ArrayList<>();
     private long serial;
+    private long unsentChanges;
 
     /// Adds a name that an unsent update changes.
     public void expect(long name) {
         ahead.add(name);
+    }
+
+    /// Counts changes of unsent updates; negative for those that are passed.
+    public void addUnsentChanges(int count) {
+        unsentChanges += count;
+    }
+
+    /// The number of changes in the updates that are not passed yet.
+    public long unsentChanges() {
+        return unsentChanges;
     }
 
     public boolean isExpected(long name) {
@@ -48,6 +62,22 @@ public final class ArchivedKeys {
     /// Records that a name may have had content that the cluster had, too.
     public void share(long name) {
         shared.add(name);
+    }
+
+    public boolean isShared(long name) {
+        return shared.contains(name);
+    }
+
+    /// Records the name of a key or field that a passed update has created.
+    public void addCreated(String text) {
+        created.add(text);
+    }
+
+    /// The names of [#addCreated] since the last call.
+    public List<String> takeCreated() {
+        var taken = List.copyOf(created);
+        created.clear();
+        return taken;
     }
 
     /// Whether the next update is the first one of such a name.

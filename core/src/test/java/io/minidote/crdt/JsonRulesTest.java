@@ -177,6 +177,39 @@ class JsonRulesTest {
         assertThat(notes).singleElement().asString().endsWith("not repeated");
     }
 
+    /// The cluster inserts between its newest elements, until it has shortened their keys.
+    @Test
+    void anInsertThatAShorteningHasMisplacedIsNoted() {
+        var shared = 12;
+        var misplaced = 0;
+        for (var index = 0; index <= shared + 2; index++) {
+            var sites = sites("[0,0]");
+            for (var i = 0; i < shared; i++) {
+                sites.b.run("insert [] %d 0".formatted(1 + (i + 1) / 2));
+            }
+            sites.settle();
+            sites.a.run("insert [] %d 7".formatted(index));
+            for (var i = shared; i < 600; i++) {
+                sites.b.run("insert [] %d 1".formatted(1 + (i + 1) / 2));
+                sites.b.stabilize();
+            }
+            var sent = sites.a.unsent.getFirst();
+            var notes = new ArrayList<String>();
+            var original = Originals.of(sent.stamp()::saw, sent.stamp().time(), notes::add);
+
+            var again = (Prepared.Effect<JsonEffect>) sites.b.state.again(sent.effect(), original);
+
+            var text = sites.b.state.apply(again.effect(), original.stamp()).value().text();
+            if (!text.replace(",1", "").equals(sites.a.text())) {
+                misplaced++;
+                assertThat(notes).as("index %d", index).hasSize(1);
+            } else if (index == 0 || index == shared + 2) {
+                assertThat(notes).isEmpty();
+            }
+        }
+        assertThat(misplaced).isPositive();
+    }
+
     @Test
     void aReissuedAssignmentReplacesAnOlderOne() {
         var sites = sites("{}");

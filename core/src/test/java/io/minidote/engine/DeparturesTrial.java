@@ -183,9 +183,11 @@ final class DeparturesTrial {
                     .containsKey(old.id());
             var cut = machine.view.membership().retired().get(old.id()).at();
             for (var update : unshared(old, cut)) {
-                assertThat(new Successor(machine).reissue(update))
+                var successor = new Successor(machine);
+                assertThat(successor.reissue(update))
                         .as("seed %d: %s", seed, story)
                         .isInstanceOf(Response.Updated.class);
+                assertThat(successor.listed).as("seed %d: %s", seed, story).isEmpty();
             }
         }
     }

@@ -77,8 +77,8 @@ class ForcedSidesTest extends RemovalScenario {
             if (each.payload().effects().isEmpty()) {
                 continue;
             }
-            assertThat(new Successor(back).reissue(each)).isInstanceOf(Response.Updated.class);
-            assertThat(new Successor(back).reissue(each)).isInstanceOf(Response.Updated.class);
+            Successor.mustReissue(back, each);
+            Successor.mustReissue(back, each);
         }
         assertGoesOnWithout(cluster, C);
         assertThat(a.value(COUNTER)).isEqualTo(111L);
@@ -93,7 +93,7 @@ class ForcedSidesTest extends RemovalScenario {
         var last = comeTogether(cluster);
         var back = cluster.machine("c");
         for (var each : last) {
-            assertThat(new Successor(back).reissue(each)).isInstanceOf(Response.Updated.class);
+            Successor.mustReissue(back, each);
         }
         cluster.settle();
         assertThat(back.value(COUNTER)).isEqualTo(11L);
@@ -201,9 +201,7 @@ class ForcedSidesTest extends RemovalScenario {
         order(cluster.machine("a"), "elsewhere");
         cluster.settle();
         for (var times = 0; times < 2; times++) {
-            unshared.forEach(each ->
-                    assertThat(new Successor(cluster.machine("c")).reissue(each))
-                            .isInstanceOf(Response.Updated.class));
+            unshared.forEach(each -> Successor.mustReissue(cluster.machine("c"), each));
         }
         assertGoesOnWithout(cluster, C);
         assertThat(cluster.machine("b").value(COUNTER)).isEqualTo(1L);
@@ -230,7 +228,7 @@ class ForcedSidesTest extends RemovalScenario {
         assertThat(new Successor(back).reissue(again)).isInstanceOf(Response.Loading.class);
         cluster.settle();
         assertThat(membership(back).retired()).containsKey(unknown);
-        assertThat(new Successor(back).reissue(again)).isInstanceOf(Response.Updated.class);
+        Successor.mustReissue(back, again);
     }
 
     /// The successor of c reissues its updates, and only a hears of it. Then it is forgotten as
@@ -263,8 +261,7 @@ class ForcedSidesTest extends RemovalScenario {
         cluster.cut.clear();
         assertGoesOnWithout(cluster, C, between);
         for (var each : unshared) {
-            assertThat(new Successor(back).reissue(each, between))
-                    .isInstanceOf(Response.Updated.class);
+            Successor.mustReissue(back, each, between);
         }
         cluster.settle();
         assertThat(back.value(COUNTER)).isEqualTo(1L);

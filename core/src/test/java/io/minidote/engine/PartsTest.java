@@ -218,8 +218,7 @@ class PartsTest {
         var whole = RemovalScenario.unshared(a, 0).getLast();
 
         for (var i = 0; i < 2; i++) {
-            assertThat(new Successor(successor).reissue(whole))
-                    .isInstanceOf(Response.Updated.class);
+            Successor.mustReissue(successor, whole);
         }
         successor.restart();
         cluster.settle();

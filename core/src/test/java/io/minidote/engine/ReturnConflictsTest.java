@@ -113,6 +113,47 @@ class ReturnConflictsTest {
                 .containsExactly("concurrent elements at the same place may have another order");
     }
 
+    @Test
+    void aBatchIsOneRequestAndOneSync() {
+        cut();
+        for (var i = 0; i < 100; i++) {
+            write("c", INCR);
+        }
+        var successor = comeBack();
+        var views = cluster.machine("c").published.size();
+
+        successor.reissueAll(updates);
+
+        assertThat(successor.requests).isOne();
+        assertThat(cluster.machine("c").published).hasSizeLessThan(views + 3);
+        assertThat(view().read(KEY.string()).value()).isEqualTo(Bytes.of(100));
+        assertThat(successor.takeCreated()).containsExactly(KEY.bucket() + "/" + KEY.key());
+    }
+
+    @Test
+    void theNotesOfABatchAreStoredTogetherBeforeItsUpdatesAreReissued() {
+        write("a", assign(0));
+        cut();
+        for (var i = 1; i <= 100; i++) {
+            write("c", assign(i));
+        }
+        write("a", assign(-1));
+        var successor = comeBack();
+
+        successor.reissueAll(updates);
+
+        assertThat(successor.requests).isEqualTo(2);
+        assertThat(successor.notes)
+                .extracting(Successor.Note::text)
+                .hasSize(100)
+                .containsOnly("it has lost against a concurrent assignment");
+        assertThat(successor.takeCreated()).isEmpty();
+    }
+
+    private static Change<?, ?, ?> assign(long value) {
+        return new Change<>(KEY.string(), new StringValue.Operation.Assign(Bytes.of(value)));
+    }
+
     private static Change<?, ?, ?> push(String element) {
         return new Change<>(
                 KEY.object(Sequence.TYPE),

@@ -20,6 +20,7 @@ import io.minidote.replica.GroupPlan;
 import io.minidote.replica.GroupStatus;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
+import io.minidote.replica.ReissueResult;
 import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
 import io.minidote.state.ArchivedKeys;
@@ -29,6 +30,7 @@ import io.minidote.store.Layout;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
+import io.minidote.transaction.UnsentUpdate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -328,19 +330,12 @@ class StrongRulesTest extends StrongScenario {
                         VectorClock.EMPTY,
                         a.view.time(),
                         write);
-        assertEquals(
-                "NotReissued",
-                ask(
-                                a,
-                                id ->
-                                        new Input.Reissue(
-                                                id,
-                                                update,
-                                                List.of(),
-                                                new ReissuedDots(),
-                                                new ArchivedKeys(),
-                                                new TreeSet<>()))
-                        .get());
+        var unsent = List.of(new UnsentUpdate(update, write, List.of()));
+        var id = new Cluster.Asked("reissue");
+        a.step(new Input.Reissue(id, unsent, new ReissuedDots(), new ArchivedKeys()));
+        var result = (ReissueResult) ((Response.Updated) a.replies.get(id)).result();
+        assertEquals(0, result.passed());
+        assertTrue(result.remarks().getFirst().isListed());
     }
 
     @Test

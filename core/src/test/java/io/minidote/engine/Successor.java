@@ -10,13 +10,15 @@ import io.minidote.engine.Cluster.Machine;
 import io.minidote.execution.ArchiveReplay;
 import io.minidote.execution.Parts;
 import io.minidote.replica.Input;
+import io.minidote.replica.ReissueResult;
 import io.minidote.replica.Response;
+import io.minidote.state.ArchivedKeys;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
+import io.minidote.transaction.UnsentUpdate;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 
 /// Reissues archived updates at a machine, as its node would.
 final class Successor {
@@ -26,9 +28,10 @@ final class Successor {
     final List<Tagged<Transaction>> listed = new ArrayList<>();
     final List<Note> notes = new ArrayList<>();
     final ReissuedDots dots = new ReissuedDots();
+    int requests;
 
     private final Machine machine;
-    private ArchiveReplay replay = new ArchiveReplay();
+    private ArchivedKeys keys = new ArchivedKeys();
 
     /// @param earlier the successors before it
     Successor(Machine machine, Machine... earlier) {
@@ -50,7 +53,8 @@ final class Successor {
 
     /// Reads the state that the updates of `old` after the cut had seen.
     void read(Machine old, long cut) {
-        replay = new ArchiveReplay();
+        keys = new ArchivedKeys();
+        var replay = new ArchiveReplay(keys);
         RemovalScenario.unshared(old, cut).forEach(update -> replay.expect(update.payload()));
         for (var frame : old.log) {
             if (!(frame.first().replica().equals(old.id) && frame.first().counter() > cut)
@@ -63,37 +67,57 @@ final class Successor {
 
     /// Passes over an update that was reissued or listed before.
     void pass(Tagged<Transaction> update) {
-        replay.pass(update.payload());
+        new ArchiveReplay(keys).pass(update.payload(), update.time());
+    }
+
+    /// The keys and fields that the updates have created, since the last call.
+    List<String> takeCreated() {
+        return keys.takeCreated();
     }
 
     /// Returns the last response.
     Response reissue(Tagged<Transaction> update, ReplicaId... since) {
-        var response = ask(update, since);
-        pass(update);
-        return response;
+        return reissueAll(List.of(update), since);
     }
 
-    private Response ask(Tagged<Transaction> update, ReplicaId... since) {
-        var noted = new TreeSet<Integer>();
+    /// The same for a batch.
+    Response reissueAll(List<Tagged<Transaction>> updates, ReplicaId... since) {
+        var left = new ArrayList<UnsentUpdate>();
+        updates.forEach(it -> left.add(new UnsentUpdate(it, it.payload(), List.of(since))));
         while (true) {
-            var response =
-                    machine.ask(id ->
-                            new Input.Reissue(
-                                    id, update, List.of(since), dots, replay.keys(), noted));
-            if (response instanceof Response.NotReissued(var why, var isFinal)) {
-                if (isFinal) {
-                    listed.add(update);
-                    return response;
-                }
-                why.forEach((at, text) ->
-                        notes.add(new Note(update.payload().effects().get(at), text)));
-                assertThat(noted.addAll(why.keySet())).isTrue();
-                continue;
+            requests++;
+            var response = machine.ask(id -> new Input.Reissue(id, left, dots, keys));
+            if (!(response
+                    instanceof Response.Updated(_, ReissueResult(var passed, var remarks)))) {
+                return response;
             }
-            if (response instanceof Response.Updated(_, ReissuedDots.Span span)) {
-                dots.add(span);
+            assertThat(passed + remarks.size()).isPositive();
+            remarks.forEach(this::store);
+            left.subList(0, passed).clear();
+            if (left.isEmpty()) {
+                return response;
             }
-            return response;
         }
+    }
+
+    private void store(ReissueResult.Remark remark) {
+        var update = remark.on().update();
+        if (remark.isListed()) {
+            listed.add(update);
+        } else {
+            remark.texts()
+                    .forEach((at, text) -> {
+                        assertThat(remark.on().isNoted(at)).isFalse();
+                        notes.add(new Note(update.payload().effects().get(at), text));
+                    });
+        }
+        remark.markStored();
+    }
+
+    /// Reissues an update that must not be listed.
+    static void mustReissue(Machine machine, Tagged<Transaction> update, ReplicaId... since) {
+        var successor = new Successor(machine);
+        assertThat(successor.reissue(update, since)).isInstanceOf(Response.Updated.class);
+        assertThat(successor.listed).isEmpty();
     }
 }

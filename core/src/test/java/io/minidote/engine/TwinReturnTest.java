@@ -62,7 +62,7 @@ class TwinReturnTest {
             var returned = new Twin(type, seed, true);
             for (var number = 0; number < 2; number++) {
                 var key = TwinChanges.name(type, number);
-                if (!returned.inList.contains(key) && !returned.traceless.contains(key)) {
+                if (!returned.isExcused(key)) {
                     compared++;
                     assertThat(returned.shown(type, key))
                             .as(
@@ -99,9 +99,12 @@ class TwinReturnTest {
         final Cluster cluster = Cluster.running("a", "c");
         final Set<Bytes> inList = new TreeSet<>();
 
-        /// The keys at which the cluster has made a winning deletion, or has dropped a time to
-        /// live, of a key or field that the other side did not have. Neither side has a trace.
-        final Set<Bytes> traceless = new TreeSet<>();
+        /// The keys and fields at which the cluster has made a winning deletion, or has dropped a
+        /// time to live, and that the other side did not have. Neither side has a trace.
+        final Set<String> traceless = new TreeSet<>();
+
+        /// The keys and fields that the successor names as created.
+        final Set<String> created = new TreeSet<>();
 
         final List<String> story = new ArrayList<>();
 
@@ -174,7 +177,7 @@ class TwinReturnTest {
                                 || hub.get(at.expiry()).exists()
                                         && !hub.get(at.object(type)).exists();
                 if (isRemoved && !atCut.read(at.object(type)).exists()) {
-                    traceless.add(name);
+                    traceless.add(TwinChanges.BUCKET + "/" + name);
                 }
                 var map = hub.get(at.map());
                 for (var field : map.names()) {
@@ -182,7 +185,7 @@ class TwinReturnTest {
                     if ((field.type() == Deletions.TYPE
                                     || field.type() == Expiry.TYPE && !map.get(string).exists())
                             && !atCut.read(at.map()).get(string).exists()) {
-                        traceless.add(name);
+                        traceless.add(TwinChanges.BUCKET + "/" + name + " " + field.key());
                     }
                 }
             }
@@ -279,30 +282,40 @@ class TwinReturnTest {
             var machine = cluster.machine("c");
             var successor = successor(old, updates.subList(0, from), earlier);
             var reissued = new ArrayList<Tagged<Transaction>>();
-            for (var i = from; i < to; i++) {
-                var update = updates.get(i);
-                if (crashes.nextInt(8) == 0) {
+            for (var i = from; i < to; ) {
+                if (crashes.nextInt(4) == 0) {
                     machine.restart();
                     cluster.settle();
                     successor = successor(old, updates.subList(0, i), earlier);
                 }
-                var response =
-                        successor.reissue(
-                                update,
-                                Stream.of(earlier).map(each -> each.id).toArray(ReplicaId[]::new));
-                if (response instanceof Response.NotReissued) {
-                    listed++;
-                    update.payload().effects().forEach(effect -> inList.add(effect.key().key()));
-                } else {
-                    assertThat(response).isInstanceOf(Response.Updated.class);
-                    reissued.add(update);
+                var batch = updates.subList(i, Math.min(to, i + 1 + crashes.nextInt(8)));
+                i += batch.size();
+                var since = Stream.of(earlier).map(each -> each.id).toArray(ReplicaId[]::new);
+                assertThat(successor.reissueAll(batch, since)).isInstanceOf(Response.Updated.class);
+                for (var update : batch) {
+                    if (successor.listed.contains(update)) {
+                        listed++;
+                        update.payload().effects().forEach(it -> inList.add(it.key().key()));
+                    } else {
+                        reissued.add(update);
+                    }
                 }
                 // A note on possible concurrent updates excuses nothing if there were none.
                 successor.notes.stream()
                         .filter(note -> !isQuiet || !note.text().contains("if there was one"))
                         .forEach(note -> inList.add(note.effect().key().key()));
+                created.addAll(successor.takeCreated());
             }
             return reissued;
+        }
+
+        /// A name in the list of created ones excuses only a removal of that name.
+        boolean isExcused(Bytes key) {
+            var name = TwinChanges.BUCKET + "/" + key;
+            return inList.contains(key)
+                    || traceless.stream()
+                            .filter(it -> it.equals(name) || it.startsWith(name + " "))
+                            .anyMatch(it -> created.contains(it) || created.contains(name));
         }
 
         <S extends Crdt<S, O, E>, O, E> List<Object> shown(DataType<S, O, E> type, Bytes name) {

@@ -118,8 +118,7 @@ final class Problem extends RuntimeException {
                     Response.Acknowledged _,
                     Response.Inspected _,
                     Response.Forgotten _,
-                    Response.Left _,
-                    Response.NotReissued _ ->
+                    Response.Left _ ->
                     throw new IllegalStateException("an unexpected response: " + response);
         };
     }

@@ -210,8 +210,7 @@ public abstract sealed class NotDone extends RuntimeException {
                     Response.Acknowledged _,
                     Response.Inspected _,
                     Response.Forgotten _,
-                    Response.Left _,
-                    Response.NotReissued _ ->
+                    Response.Left _ ->
                     new IllegalStateException("an answer to another question: " + response);
         };
     }

@@ -3,6 +3,7 @@ package io.minidote.node;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
 import io.minidote.crdt.Crdt;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFile;
@@ -29,8 +30,8 @@ import java.util.regex.Pattern;
 /// while that name is missing, work is left. If the successor is forgotten too, the next replica
 /// continues the same file.
 ///
-/// An entry is on disk before anything more is reissued. After a crash, the cluster's data could
-/// not tell a listed transaction from a reissued one.
+/// An entry must be [synced][#sync] before anything more is reissued. After a crash, the cluster's
+/// data could not tell a listed transaction from a reissued one.
 final class SkippedChangesFile implements Closeable {
 
     static final String FILE = "done-again.txt";
@@ -38,6 +39,12 @@ final class SkippedChangesFile implements Closeable {
 
     /// Stands behind each entry: what a crash has left half written has none.
     private static final String END = "\n\n";
+
+    /// Follows the name of the replica in the last entry of a complete file.
+    private static final String SUMMARY = " was forgotten. Of the updates that only it had, ";
+
+    /// Entries are written from this number of characters on, or by a sync.
+    private static final int BUFFERED = 1 << 16;
 
     private static final String INDENT = "    ";
 
@@ -61,12 +68,14 @@ final class SkippedChangesFile implements Closeable {
     private final Disk disk;
     private final DiskFile file;
 
-    /// The entries of one line that were there before.
+    /// The entries of one line.
     private final Set<String> titles = new HashSet<>();
 
-    /// The names of the changes that were put aside before.
+    /// The names of the changes that are listed or noted.
     private final Map<Block, BitSet> changes = new HashMap<>();
 
+    private final StringBuilder unwritten = new StringBuilder();
+    private boolean isSynced = true;
     private long length;
 
     SkippedChangesFile(Disk disk) throws IOException {
@@ -78,6 +87,7 @@ final class SkippedChangesFile implements Closeable {
         if (disk.list().contains(UNFINISHED)) {
             file = disk.open(UNFINISHED);
             readEntries();
+            blankRest();
         } else {
             file = disk.create(UNFINISHED, 0);
             disk.sync();
@@ -98,6 +108,8 @@ final class SkippedChangesFile implements Closeable {
                 } else if (line.size() > 0) {
                     entry.add(line.toString(StandardCharsets.UTF_8));
                     line.reset();
+                } else if (entry.isEmpty() || entry.size() == 1 && isSummary(entry.getFirst())) {
+                    entry.clear();
                 } else {
                     learn(entry);
                     entry.clear();
@@ -107,6 +119,21 @@ final class SkippedChangesFile implements Closeable {
         }
     }
 
+    private static boolean isSummary(String line) {
+        return line.contains(SUMMARY);
+    }
+
+    /// Overwrites a half-written entry or an earlier summary with spaces, because the next entries
+    /// may be shorter.
+    private void blankRest() throws IOException {
+        var size = file.size();
+        for (var at = length; at < size; at += BUFFERED) {
+            var blank = " ".repeat((int) Math.min(BUFFERED, size - at));
+            file.write(at, ByteBuffer.wrap(blank.getBytes(StandardCharsets.US_ASCII)));
+        }
+        file.sync();
+    }
+
     private void learn(List<String> entry) {
         if (entry.size() == 1) {
             titles.add(entry.getFirst());
@@ -114,12 +141,14 @@ final class SkippedChangesFile implements Closeable {
         for (var line : entry) {
             var change = CHANGE.matcher(line);
             if (change.lookingAt()) {
-                var counter = Long.parseLong(change.group(2));
-                changes.computeIfAbsent(
-                                new Block(change.group(1), counter / Block.DOTS), _ -> new BitSet())
-                        .set((int) (counter % Block.DOTS));
+                learn(change.group(1), Long.parseLong(change.group(2)));
             }
         }
+    }
+
+    private void learn(String replica, long counter) {
+        changes.computeIfAbsent(new Block(replica, counter / Block.DOTS), _ -> new BitSet())
+                .set((int) (counter % Block.DOTS));
     }
 
     /// Whether the change of this name was put aside before.
@@ -170,6 +199,8 @@ final class SkippedChangesFile implements Closeable {
         words.append(outcome);
         why.forEach((place, reason) -> {
             var effect = effects.get(place);
+            var dot = update.first().plus(effect.offset());
+            learn(prefix + dot.replica(), dot.counter());
             var bytes = bytes(effect);
             var isPrinted = bytes <= SHORT || words.length() + bytes <= MOST_PRINTED;
             var line =
@@ -183,7 +214,7 @@ final class SkippedChangesFile implements Closeable {
             words.append('\n')
                     .append(INDENT)
                     .append(prefix)
-                    .append(update.first().plus(effect.offset()))
+                    .append(dot)
                     .append(' ')
                     .append(line.replace("\n", "\\n"));
         });
@@ -203,6 +234,9 @@ final class SkippedChangesFile implements Closeable {
     }
 
     void addEntry(String title, List<String> lines) throws IOException {
+        if (lines.isEmpty()) {
+            titles.add(title);
+        }
         var words = new StringBuilder(title);
         lines.forEach(line -> words.append('\n').append(INDENT).append(line.replace("\n", "\\n")));
         write(words.append(END).toString());
@@ -212,23 +246,41 @@ final class SkippedChangesFile implements Closeable {
     void incomplete(Dot first) throws IOException {
         var words =
                 first + " copied or removed a large key, and its beginning was pruned from the log";
-        if (!titles.contains(words)) {
+        if (titles.add(words)) {
             write(words + END);
         }
     }
 
-    void finish(String words) throws IOException {
-        write(words + END);
+    /// Ends the file with a summary, which replaces that of an earlier successor.
+    void finish(ReplicaId of, String counts) throws IOException {
+        write(of + SUMMARY + counts + "." + END);
+        sync();
         disk.rename(UNFINISHED, FILE);
         disk.sync();
     }
 
     private void write(String text) throws IOException {
-        var bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
-        var more = bytes.remaining();
-        file.write(length, bytes);
-        length += more;
-        file.sync();
+        unwritten.append(text);
+        isSynced = false;
+        if (unwritten.length() >= BUFFERED) {
+            flush();
+        }
+    }
+
+    private void flush() throws IOException {
+        var bytes = unwritten.toString().getBytes(StandardCharsets.UTF_8);
+        file.write(length, ByteBuffer.wrap(bytes));
+        length += bytes.length;
+        unwritten.setLength(0);
+        unwritten.trimToSize();
+    }
+
+    void sync() throws IOException {
+        if (!isSynced) {
+            flush();
+            file.sync();
+            isSynced = true;
+        }
     }
 
     @Override

@@ -5,43 +5,45 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
-import io.minidote.execution.ArchiveReplay;
 import io.minidote.membership.CommonPast;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.Upgrade;
 import io.minidote.memory.MemoryGuard;
 import io.minidote.node.report.ReissueProgress;
-import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
+import io.minidote.replica.ReissueResult;
+import io.minidote.replica.ReissueResult.Remark;
 import io.minidote.replica.Response;
 import io.minidote.runtime.ArchivedWrites;
 import io.minidote.runtime.Divergence;
+import io.minidote.state.ArchivedKeys;
 import io.minidote.storage.ArchivedLog;
 import io.minidote.storage.NodeStorage;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
+import io.minidote.transaction.UnsentUpdate;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.Function;
 
 /// Reissues the updates of a forgotten replica that no other replica has.
 ///
 /// A forgotten node continues as a new replica, and archives the data of the old one. When the
 /// forgetting is complete and the new replica is a member, this class reads the old log and
-/// reissues each update after the cut, in order. Those that can't be reissued are listed in a file
-/// beside the old data ([SkippedChangesFile]). After a crash the work begins again: the cluster's
-/// data shows what was reissued, and the file what was not.
+/// reissues the updates after the cut, in batches. Those that can't be reissued are listed in a
+/// file beside the old data ([SkippedChangesFile]). After a crash the work begins again: the
+/// cluster's data shows what was reissued, and the file what was not.
 ///
 /// A node that is forgotten again reissues the updates of all archived logs, the oldest first:
 /// updates that had reached its previous side in time may be missing on the side it has joined now.
@@ -52,6 +54,13 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
     private static final Duration RETRY_WHEN_FULL = Duration.ofSeconds(5);
     private static final Duration WARN_EVERY = Duration.ofMinutes(1);
+
+    private static final Duration LOG_EVERY = Duration.ofSeconds(5);
+
+    /// A request ends with this number of updates, or with this many bytes of their frames.
+    private static final int BATCH_UPDATES = 1 << 10;
+
+    private static final int BATCH_BYTES = 1 << 18;
 
     private static final String UNDECIDED =
             "the disk was a copy, and the cluster may have this change from its original";
@@ -64,6 +73,7 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
     private volatile List<ReissueProgress> progress = List.of();
 
     private long nextWarning = System.nanoTime();
+    private long nextLog = System.nanoTime();
 
     /// Begins with the archived data, unless the newest archive is marked as finished: then all
     /// are.
@@ -135,13 +145,13 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
             return;
         }
         try (var notes = new SkippedChangesFile(storage.notesOn(of))) {
+            nextLog = System.nanoTime() + LOG_EVERY.toNanos();
             var last = reissueLog(log.get(), of, notes);
             var words =
                     ("%d changes were replayed, %d are listed for you, and %d were pruned "
                                     + "before another replica had them")
                             .formatted(last.reissued(), last.putAside(), last.pruned());
-            notes.finish(
-                    "%s was forgotten. Of the updates that only it had, %s.".formatted(of, words));
+            notes.finish(of, words);
             show(last.atEnd());
             LOG.info(
                     "recovered updates that only {} had: {}; details in {}",
@@ -161,11 +171,12 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
     private ReissueProgress reissueLog(ArchivedLog log, ReplicaId of, SkippedChangesFile notes)
             throws IOException, InterruptedException {
         while (true) {
-            try {
+            try (var created = new CreatedKeysFile(storage.notesOn(of))) {
                 var last = new ReissueProgress(of, 0, 0, 0, false);
                 for (var origin : origins(of)) {
-                    last = reissueOrigin(log, origin, notes, last);
+                    last = reissueOrigin(log, origin, notes, created, last);
                 }
+                created.finish(notes);
                 return last;
             } catch (StartedOver startedOver) {
                 LOG.info("{}: the updates of {} are checked again", startedOver.getMessage(), of);
@@ -174,7 +185,11 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
     }
 
     private ReissueProgress reissueOrigin(
-            ArchivedLog log, ReplicaId origin, SkippedChangesFile notes, ReissueProgress before)
+            ArchivedLog log,
+            ReplicaId origin,
+            SkippedChangesFile notes,
+            CreatedKeysFile created,
+            ReissueProgress before)
             throws IOException, InterruptedException {
         var by = storage.replica();
         var retired = awaitCut(origin);
@@ -184,10 +199,18 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                         ? new CommonPast.Bounds(retired, retired)
                         : commonPast(log, divergence.get());
         var cut = common.certain();
-        var replay = log.replay(origin, cut);
+        var keys = log.keysSeen(origin, cut);
         var reading =
-                new Reading(by, common, divergence.map(it -> it.after(cut)), replay, notes, before);
+                new Reading(
+                        by,
+                        common,
+                        divergence.map(it -> it.after(cut)),
+                        keys,
+                        notes,
+                        created,
+                        before);
         var from = log.read(origin, reading::next);
+        reading.flush();
         if (from <= cut + 1) {
             return reading.last;
         }
@@ -301,13 +324,24 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         private final ReplicaId by;
         private final CommonPast.Bounds common;
         private final Optional<Divergence> divergence;
-        private final ArchiveReplay replay;
+        private final ArchivedKeys keys;
         private final SkippedChangesFile notes;
+        private final CreatedKeysFile created;
         private final ReissuedDots dots = reissuedDots();
 
         /// The replicas whose updates are in an archive.
         private final List<ReplicaId> archived =
                 storage.setAside().stream().flatMap(each -> origins(each).stream()).toList();
+
+        /// The updates of the next request.
+        private final List<UnsentUpdate> batch = new ArrayList<>();
+
+        /// The bytes of their frames, and of the longest one.
+        private long batchBytes;
+
+        private int longestFrame;
+
+        private final Map<ReplicaId, List<ReplicaId>> since = new HashMap<>();
 
         private ReissueProgress last;
 
@@ -316,14 +350,16 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                 ReplicaId by,
                 CommonPast.Bounds common,
                 Optional<Divergence> divergence,
-                ArchiveReplay replay,
+                ArchivedKeys keys,
                 SkippedChangesFile notes,
+                CreatedKeysFile created,
                 ReissueProgress before)
                 throws IOException {
             this.by = by;
             this.common = common;
             this.divergence = divergence;
-            this.replay = replay;
+            this.keys = keys;
+            this.created = created;
             this.notes = notes;
             last = before;
         }
@@ -333,21 +369,27 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
             if (whole.first().counter() <= common.certain()) {
                 return;
             }
-            if (whole.payload() instanceof Transaction.Reissued reissue
-                    && archived.contains(dots.nameInEffects(reissue.of()))) {
-                replay.pass(reissue);
-                return;
-            }
             try {
+                if (batchBytes + frameBytes > BATCH_BYTES) {
+                    flush();
+                }
+                batchBytes += frameBytes;
+                if (whole.payload() instanceof Transaction.Reissued reissue
+                        && archived.contains(dots.nameInEffects(reissue.of()))) {
+                    add(whole, reissue).close();
+                    return;
+                }
                 if (whole.payload() instanceof Transaction.Assembled(var parts) && parts > 0) {
                     notes.incomplete(whole.first());
                     last = last.with(0, whole.dots());
                 }
                 for (var section : Sections.split(whole)) {
-                    nextSection(section, frameBytes);
-                    replay.pass(section.payload());
+                    longestFrame = Math.max(longestFrame, frameBytes);
+                    nextSection(section);
+                    if (batch.size() >= BATCH_UPDATES) {
+                        flush();
+                    }
                 }
-                show(last);
             } catch (InterruptedException stopped) {
                 throw new UncheckedIOException(new InterruptedIOException(stopped.getMessage()));
             } catch (IOException failed) {
@@ -356,8 +398,7 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         }
 
         /// Earlier releases have listed single changes, so the rest of an update may be open.
-        private void nextSection(Tagged<Transaction> section, int frameBytes)
-                throws IOException, InterruptedException {
+        private void nextSection(Tagged<Transaction> section) throws IOException {
             var named = divergence.map(point -> point.renamed(section)).orElse(section);
             var changes = named.payload().only(effect -> !Upgrade.isAnnouncement(effect.key()));
             var update =
@@ -365,39 +406,40 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                             changes.only(
                                     effect -> !notes.have(named.first().plus(effect.offset()))));
             var open = update.payload().effects().size();
-            var reissued = open > 0 && reissue(update, frameBytes) ? open : 0;
-            last = last.with(reissued, changes.effects().size() - reissued);
+            last = last.with(0, changes.effects().size() - open);
+            var unsent = add(update, section.payload());
+            if (open == 0) {
+                unsent.close();
+            } else if (update.first().counter() <= common.possible()) {
+                store(new Remark(unsent, new TreeMap<>(Map.of(0, UNDECIDED)), true));
+            }
         }
 
-        /// Returns whether the update is reissued. Otherwise it is listed.
-        private boolean reissue(Tagged<Transaction> update, int frameBytes)
-                throws IOException, InterruptedException {
-            if (update.first().counter() <= common.possible()) {
-                notes.putAside(update, Map.of(0, UNDECIDED));
-                return false;
+        private UnsentUpdate add(Tagged<Transaction> update, Transaction inArchive) {
+            var later =
+                    since.computeIfAbsent(update.last().replica(), it -> List.copyOf(since(it)));
+            batch.add(new UnsentUpdate(update, inArchive, later));
+            return batch.getLast();
+        }
+
+        private void store(Remark remark) throws IOException {
+            var update = remark.on().update();
+            if (remark.isListed()) {
+                notes.putAside(update, remark.texts());
+                last = last.with(0, update.payload().effects().size());
+            } else {
+                notes.note(update, remark.texts());
             }
-            var noted = new TreeSet<Integer>();
-            var since = since(update.last().replica());
-            while (true) {
-                switch (ask(
-                        update,
-                        frameBytes,
-                        id -> new Input.Reissue(id, update, since, dots, replay.keys(), noted))) {
-                    case Response.Updated(_, var result) -> {
-                        if (result instanceof ReissuedDots.Span span) {
-                            dots.add(span);
-                        }
-                        return true;
-                    }
-                    case Response.NotReissued(var why, var isFinal) when isFinal -> {
-                        notes.putAside(update, why);
-                        return false;
-                    }
-                    case Response.NotReissued(var why, _) -> {
-                        notes.note(update, why);
-                        noted.addAll(why.keySet());
-                    }
-                    case Response.OutOfMemory _ -> awaitMemory(update);
+            remark.markStored();
+        }
+
+        /// Reissues or lists all updates of the batch.
+        void flush() throws IOException, InterruptedException {
+            while (!batch.isEmpty()) {
+                notes.sync();
+                switch (ask()) {
+                    case Response.Updated(_, ReissueResult result) -> take(result);
+                    case Response.OutOfMemory _ -> awaitMemory(batch.getFirst().update());
                     case Response.Stopped(var why) -> {
                         Thread.sleep(LOOK_AGAIN);
                         throw new StartedOver(why);
@@ -405,30 +447,58 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                     default -> Thread.sleep(LOOK_AGAIN); // not now: it is loading, busy or full
                 }
             }
+            batchBytes = 0;
+            longestFrame = 0;
         }
 
-        /// Sends a request when there is memory for it.
+        private void take(ReissueResult result) throws IOException {
+            var passed = batch.subList(0, result.passed());
+            for (var unsent : passed) {
+                if (unsent.isOpen()) {
+                    last = last.with(unsent.update().payload().effects().size(), 0);
+                }
+            }
+            passed.clear();
+            for (var remark : result.remarks()) {
+                store(remark);
+            }
+            created.add(keys.takeCreated());
+            show(last);
+            logProgress(last, keys.unsentChanges());
+        }
+
+        /// Sends the batch when there is memory for it.
         ///
         /// A node that starts over reissues nothing before it is a member, so requests from before
         /// it became another replica are not carried out by that one.
-        private Response ask(
-                Tagged<Transaction> update, int frameBytes, Function<CallId, Input.Request> request)
-                throws InterruptedException {
+        private Response ask() throws InterruptedException {
             while (true) {
                 if (!storage.replica().equals(by)) {
                     throw new StartedOver(by + " was forgotten as well");
                 }
-                if (frameBytes >= MemoryGuard.LARGE
-                        && !memory.announce(frameBytes, System.nanoTime())) {
-                    awaitMemory(update);
+                if (longestFrame >= MemoryGuard.LARGE
+                        && !memory.announce(longestFrame, System.nanoTime())) {
+                    awaitMemory(batch.getFirst().update());
                 } else if (memory.isPaused()) {
                     Thread.sleep(LOOK_AGAIN);
                 } else {
                     var answer = new ArrayBlockingQueue<Response>(1);
-                    replica.ask(answer::add, request);
+                    replica.ask(answer::add, id -> new Input.Reissue(id, batch, dots, keys));
                     return answer.take();
                 }
             }
+        }
+    }
+
+    private void logProgress(ReissueProgress now, long left) {
+        if (System.nanoTime() - nextLog >= 0) {
+            nextLog = System.nanoTime() + LOG_EVERY.toNanos();
+            LOG.info(
+                    "repeating the updates that only {} had: {} changes are repeated, {} are listed, and {} are left",
+                    now.of(),
+                    now.reissued(),
+                    now.putAside(),
+                    left);
         }
     }
 

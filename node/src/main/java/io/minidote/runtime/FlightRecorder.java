@@ -128,7 +128,8 @@ final class FlightRecorder {
             case Input.Verify _ -> Entry.of("verify");
             case Input.Compare(var settings) -> Entry.of("compare every", settings.every());
             case Input.Hashed(var result) -> Entry.of("hashed", result.ask());
-            case Input.Reissue request -> Entry.of("again", request.update().last());
+            case Input.Reissue request ->
+                    Entry.of("again", request.updates().getFirst().update().last());
         };
     }
 

@@ -123,6 +123,64 @@ class ReturnTest {
         }
     }
 
+    /// Every tenth update is an assignment that loses, and so has a note.
+    @Test
+    void manyUpdatesComeBackOnceAndInOrderDespiteRestarts() throws IOException {
+        var sales = 10_000;
+        var total = new Location(SET.bucket(), Bytes.of("total")).string();
+        var latest = new Location(SET.bucket(), Bytes.of("latest")).string();
+        var owner = new Location(SET.bucket(), Bytes.of("owner")).string();
+        try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
+            var a = nodes.get("a");
+            var c = nodes.get("c");
+            var before = c.storage().replica();
+            cutOff(nodes);
+            for (var sale = 1; sale <= sales; sale++) {
+                var intent =
+                        Change.all(
+                                sale % 10 == 1
+                                        ? List.of(assign(owner, "older"))
+                                        : List.of(
+                                                new Change<>(
+                                                        total,
+                                                        new StringValue.Operation.Increment(1)),
+                                                assign(latest, "sale " + sale)));
+                if (sale % 100 == 0) {
+                    Nodes.run(c, VectorClock.EMPTY, intent);
+                } else {
+                    c.update(VectorClock.EMPTY, Instant.now().plus(LONG), intent, _ -> {});
+                }
+            }
+            await().pollDelay(Duration.ofMillis(50)).until(() -> true);
+            Nodes.update(a, VectorClock.EMPTY, assign(owner, "newer"));
+            forget(nodes);
+
+            for (var done : List.of(1, sales / 2)) {
+                var again = nodes.open("c");
+                await().atMost(LONG)
+                        .pollInterval(Duration.ofMillis(1))
+                        .until(() ->
+                                !again.storage().replica().equals(before)
+                                        && again.view().read(total).value().integer().orElse(0)
+                                                >= done
+                                        && !again.view().membership().reissued().isEmpty());
+                nodes.close("c");
+            }
+            var again = nodes.open("c");
+
+            await().atMost(LONG).ignoreExceptions().until(() -> !notes(nodes, before).isEmpty());
+            await().atMost(LONG).until(() -> a.view().clock().covers(again.view().clock()));
+            assertThat(a.view().read(total).value()).isEqualTo(Bytes.of(sales / 10 * 9));
+            assertThat(a.view().read(latest).value()).isEqualTo(Bytes.of("sale " + sales));
+            assertThat(a.view().read(owner).value()).isEqualTo(Bytes.of("newer"));
+            assertThat(notes(nodes, before).lines().filter(line -> line.contains("has lost")))
+                    .hasSize(sales / 10);
+            assertThat(notes(nodes, before)).containsOnlyOnce("created.txt");
+            assertThat(aside(nodes, before).resolve("created.txt"))
+                    .hasContent("bucket/owner\nbucket/total\nbucket/latest");
+        }
+    }
+
     /// The log of c is pruned, so the clocks and times of its updates need its snapshot.
     @Test
     void aTransactionIsRepeatedOrListedWholeAndALoserIsNoted() throws IOException {
@@ -367,11 +425,11 @@ class ReturnTest {
     }
 
     private static String notes(Nodes nodes, ReplicaId of) throws IOException {
-        return Files.readString(
-                nodes.data("c")
-                        .resolve("aside")
-                        .resolve("c-%016x".formatted(of.incarnation()))
-                        .resolve("done-again.txt"));
+        return Files.readString(aside(nodes, of).resolve("done-again.txt"));
+    }
+
+    private static Path aside(Nodes nodes, ReplicaId of) {
+        return nodes.data("c").resolve("aside").resolve("c-%016x".formatted(of.incarnation()));
     }
 
     private static String setAside(Node node) {

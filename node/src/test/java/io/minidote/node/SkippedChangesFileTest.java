@@ -7,6 +7,7 @@ import io.minidote.clock.ReplicaId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -26,12 +27,30 @@ class SkippedChangesFileTest {
                             LongStream.range(1, 140_000)
                                     .filter(counter -> file.have(new Dot(replica, counter))))
                     .containsExactly(7L, 70_000L);
-            file.finish("the end of all the work");
+            file.finish(replica, "all are repeated");
         }
 
         var bytes = ByteBuffer.allocate(400_000);
         disk.open(SkippedChangesFile.FILE).read(0, bytes);
         assertThat(StandardCharsets.UTF_8.decode(bytes.flip()).toString())
-                .contains(" short\n\nthe end");
+                .contains(" short\n\n" + replica + " was forgotten.")
+                .doesNotContain("half");
+    }
+
+    @Test
+    void theSummaryOfALaterSuccessorReplacesTheEarlierOne() throws IOException {
+        var disk = new FaultyStorage("a").log();
+        for (var counts : List.of("1000000 changes were replayed", "1 was")) {
+            try (var file = new SkippedChangesFile(disk)) {
+                file.incomplete(new Dot(new ReplicaId("a", 1), 3));
+                file.finish(new ReplicaId("a", 1), counts);
+            }
+        }
+
+        assertThat(StandardCharsets.UTF_8.decode(disk.read(SkippedChangesFile.FILE)).toString())
+                .containsOnlyOnce("its beginning was pruned")
+                .containsOnlyOnce("was forgotten")
+                .contains("1 was.")
+                .doesNotContain("replayed");
     }
 }

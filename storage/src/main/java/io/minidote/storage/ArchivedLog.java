@@ -11,6 +11,7 @@ import io.minidote.codec.FrameCodec;
 import io.minidote.codec.SavedCodec;
 import io.minidote.execution.ArchiveReplay;
 import io.minidote.execution.Parts;
+import io.minidote.state.ArchivedKeys;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
@@ -82,8 +83,9 @@ public final class ArchivedLog {
 
     /// Reads the state that the updates of `origin` after `cut` had seen at their keys. The oldest
     /// snapshot is used, because it has the fewest of these updates.
-    public ArchiveReplay replay(ReplicaId origin, long cut) throws IOException {
-        var replay = new ArchiveReplay();
+    public ArchivedKeys keysSeen(ReplicaId origin, long cut) throws IOException {
+        var keys = new ArchivedKeys();
+        var replay = new ArchiveReplay(keys);
         var _ =
                 read(
                         origin,
@@ -92,8 +94,8 @@ public final class ArchivedLog {
                                 replay.expect(whole.payload());
                             }
                         });
-        if (replay.keys().isEmpty()) {
-            return replay;
+        if (keys.isEmpty()) {
+            return keys;
         }
         var saved = addOldestSnapshot(replay, origin, cut);
         Consumer<Frame> each =
@@ -112,7 +114,7 @@ public final class ArchivedLog {
         } finally {
             Segments.close(recovery.segments());
         }
-        return replay;
+        return keys;
     }
 
     /// Returns the clock of the snapshot, which is empty if there is no undamaged one.

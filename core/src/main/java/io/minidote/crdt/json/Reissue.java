@@ -30,6 +30,8 @@ final class Reissue {
     /// The document with the changes so far.
     private JsonNode root;
 
+    private boolean isShortenedNoted;
+
     Reissue(JsonNode root, Original original) {
         this.root = root;
         this.original = original;
@@ -38,6 +40,9 @@ final class Reissue {
 
     /// @throws Preparation.Refusal if one of them can't be reissued
     List<Change> changes(JsonEffect effect) {
+        if (effect.shortening() != null && effect.shortening().adopts() != null) {
+            noteShortened(); // the later effects name shortened keys
+        }
         effect.changes().forEach(this::judge);
         return reissued;
     }
@@ -68,18 +73,68 @@ final class Reissue {
                 }
                 add(new JsonEffect.Edited(path, node.nextRank(), edit));
             }
-            case JsonEffect.RemoveRange(_, var first, var last, var array) ->
-                    removeRange(
-                            new JsonEffect.RemoveRange(
-                                    path,
-                                    current(first),
-                                    current(last),
-                                    original.past().current(array)),
-                            node);
-            case JsonEffect.Insert(_, var gap, var values) when node.value().isArray() ->
-                    add(new JsonEffect.Insert(path, behind(gap.key(original.dot(), 0)), values));
+            case JsonEffect.RemoveRange(_, var first, var last, var array) -> {
+                noteIfShortened(node, first.depth, current(first));
+                noteIfShortened(node, last.depth, current(last));
+                removeRange(
+                        new JsonEffect.RemoveRange(
+                                path,
+                                current(first),
+                                current(last),
+                                original.past().current(array)),
+                        node);
+            }
+            case JsonEffect.Insert(_, var gap, var values) when node.value().isArray() -> {
+                var place = behind(gap.key(original.dot(), 0));
+                noteIfShortened(node, gap.depth(), place.key(original.stamp().dot(), 0));
+                add(new JsonEffect.Insert(path, place, values));
+            }
             default -> original.note(GONE);
         }
+    }
+
+    /// A [Shortening] leaves no trace. It moves the keys below one first step, on each side of it.
+    /// So the place of a key there is unsure if its neighbour is such a key, and not a reissued
+    /// one.
+    ///
+    /// @param depth that of the original key
+    private void noteIfShortened(JsonNode array, int depth, OrderKey key) {
+        if (depth == 0 || !array.value().isArray()) {
+            return;
+        }
+        var low = 0;
+        var high = array.children.count();
+        while (low < high) {
+            var middle = (low + high) >>> 1;
+            var order = keyAt(array, middle).compareTo(key);
+            if (order == 0) {
+                return;
+            }
+            low = order < 0 ? middle + 1 : low;
+            high = order < 0 ? high : middle;
+        }
+        for (var i = Math.max(0, low - 1); i <= low && i < array.children.count(); i++) {
+            var neighbour = keyAt(array, i);
+            if (neighbour.depth > 0
+                    && neighbour.sharedSteps(key) > 0
+                    && neighbour.upTo(1).side == key.upTo(1).side
+                    && !original.self().equals(neighbour.replica)) {
+                noteShortened();
+                return;
+            }
+        }
+    }
+
+    private void noteShortened() {
+        if (!isShortenedNoted) {
+            isShortenedNoted = true;
+            original.noteOnce(
+                    "its place in the array may differ, if very many elements were inserted there");
+        }
+    }
+
+    private static OrderKey keyAt(JsonNode array, int index) {
+        return array.children.at(index, array.value().dot()).node().firstKey();
     }
 
     private void add(Change change) {

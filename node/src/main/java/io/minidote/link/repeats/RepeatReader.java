@@ -21,8 +21,6 @@ public final class RepeatReader {
     /// A repeat is restored up to this length. It is short, but its bases need not be.
     private static final int MOST_BYTES = 1 << 20;
 
-    private static final List<RepeatedKind> KINDS = List.of(RepeatedKind.values());
-
     private final Map<RepeatedKind, Bytes> bases = new EnumMap<>(RepeatedKind.class);
 
     public static boolean isRepeat(Bytes message) {
@@ -50,7 +48,8 @@ public final class RepeatReader {
         var checksum = new CRC32C();
         var messages = new ArrayList<Bytes>();
         for (var length = 0L; in.remaining() > 0; length += messages.getLast().length()) {
-            var kind = KINDS.get((int) in.readVarint(KINDS.size() - 1L, "a kind of message"));
+            var number = in.readVarint(RepeatedKind.ALL.size() - 1L, "a kind of message");
+            var kind = RepeatedKind.ALL.get((int) number);
             var base = bases.get(kind);
             if (base == null || length > MOST_BYTES) {
                 throw in.malformed(in.position(), "a base", "none");

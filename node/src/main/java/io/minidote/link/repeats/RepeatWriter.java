@@ -89,7 +89,7 @@ public final class RepeatWriter {
             if (repeat.length() == 0) {
                 unflushed.add(this);
             }
-            repeat.writeByte(kind.ordinal());
+            repeat.writeByte(RepeatedKind.ALL.indexOf(kind));
             repeat.writeVarint(changes);
             for (var at = 0; changes > 0; at++) {
                 if (base.at(at) != message.at(at)) {

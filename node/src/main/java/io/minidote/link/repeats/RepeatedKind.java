@@ -1,9 +1,10 @@
 package io.minidote.link.repeats;
 
 import io.minidote.broadcast.PeerMessage;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// The kinds of messages in a repeat. Their ordinals are written.
+/// The kinds of messages in a repeat.
 enum RepeatedKind {
     HELLO(0),
     TIME_OF_DAY(8),
@@ -11,6 +12,9 @@ enum RepeatedKind {
     DELIVERED(0),
     REPORT(12),
     CHAINS(0);
+
+    /// The kinds by the numbers that are written for them.
+    static final List<RepeatedKind> ALL = List.of(values());
 
     /// The first byte of a repeat. That of a whole message is the version of the peer protocol.
     static final int REPEAT = 0x80;

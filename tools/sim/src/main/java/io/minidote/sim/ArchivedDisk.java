@@ -5,6 +5,7 @@ import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Input;
+import io.minidote.replica.ReissueResult;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.checker.PromiseBroken;
@@ -14,6 +15,7 @@ import io.minidote.storage.ArchivedLog;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
+import io.minidote.transaction.UnsentUpdate;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -22,12 +24,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 
-/// The disk of a forgotten replica. Its successor reissues the updates after the cut, one by one,
+/// The disk of a forgotten replica. Its successor reissues the updates after the cut, in batches,
 /// and lists those that must not be reissued.
 final class ArchivedDisk {
+
+    /// Small, so that crashes fall between the batches.
+    private static final int BATCH = 4;
 
     private final ReplicaId replica;
     private final long issued;
@@ -35,7 +39,7 @@ final class ArchivedDisk {
     private final SimulatedNode node;
 
     /// The updates that remain to be reissued, once the cut is known.
-    private Optional<Deque<Tagged<Transaction>>> left = Optional.empty();
+    private Optional<Deque<UnsentUpdate>> left = Optional.empty();
 
     /// The successor that reissues its updates. Those reissued by an earlier successor may have
     /// been cut off with it, so each starts from the data that exists now.
@@ -71,7 +75,7 @@ final class ArchivedDisk {
         left = Optional.empty();
     }
 
-    /// Requests the next transaction, if the node is ready for it.
+    /// Requests the next transactions, if the node is ready for it.
     void goOn() {
         if (asking || isDone() || !node.published().membership().remains(node.self())) {
             return;
@@ -86,7 +90,7 @@ final class ArchivedDisk {
             left = Optional.of(read(membership.retired().get(replica).at()));
         }
         if (left.isPresent() && !isDone()) {
-            ask(left.get(), new TreeSet<>());
+            ask(left.get());
         } else if (left.isEmpty() && !membership.isForgotten(replica)) {
             forget();
         }
@@ -117,7 +121,7 @@ final class ArchivedDisk {
                 });
     }
 
-    private Deque<Tagged<Transaction>> read(long cut) {
+    private Deque<UnsentUpdate> read(long cut) {
         var unshared = new ArrayDeque<Tagged<Transaction>>();
         try {
             disk.restart();
@@ -142,7 +146,9 @@ final class ArchivedDisk {
             list(cut + 1, first - 1);
         }
         unshared.removeIf(update -> listed.contains(update.last()));
-        return unshared;
+        return unshared.stream()
+                .map(update -> new UnsentUpdate(update, update.payload(), node.since(replica)))
+                .collect(Collectors.toCollection(ArrayDeque::new));
     }
 
     boolean hasListed(Dot last) {
@@ -164,11 +170,13 @@ final class ArchivedDisk {
         node.run().tell(new Event.PutAside(node.self(), replica, from, to));
     }
 
-    private void ask(Deque<Tagged<Transaction>> left, SortedSet<Integer> noted) {
-        var update = left.getFirst();
-        if (node.hasListed(ReissuedDots.original(update))) {
-            list(left.remove());
-            return;
+    private void ask(Deque<UnsentUpdate> left) {
+        var batch = left.stream().limit(BATCH).toList();
+        for (var unsent : batch) {
+            if (unsent.isOpen() && node.hasListed(ReissuedDots.original(unsent.update()))) {
+                list(unsent.update());
+                unsent.close();
+            }
         }
         var known = dots.orElseGet(node::reissuedDots);
         dots = Optional.of(known);
@@ -180,32 +188,14 @@ final class ArchivedDisk {
                 Duration.ofSeconds(5),
                 List.of(),
                 List.of(),
-                (id, _) ->
-                        new Input.Reissue(
-                                id, update, node.since(replica), known, new ArchivedKeys(), noted),
+                (id, _) -> new Input.Reissue(id, batch, known, new ArchivedKeys()),
                 new Asker() {
                     @Override
                     public void answered(Response response) {
                         asking = false;
-                        switch (response) {
-                            case Response.Updated(_, var result) -> {
-                                node.run().tally.add(Count.DONE_AGAIN);
-                                if (result instanceof ReissuedDots.Span span) {
-                                    known.add(span);
-                                }
-                                left.remove();
-                                goOn();
-                            }
-                            case Response.NotReissued(_, var isFinal) when isFinal -> {
-                                list(left.remove());
-                                goOn();
-                            }
-                            case Response.NotReissued(var notes, _) -> {
-                                notes.keySet().forEach(position -> note(update, position));
-                                noted.addAll(notes.keySet());
-                                ask(left, noted);
-                            }
-                            default -> {} // not yet
+                        if (response instanceof Response.Updated(_, ReissueResult result)) {
+                            take(result, left);
+                            goOn();
                         }
                     }
 
@@ -215,6 +205,23 @@ final class ArchivedDisk {
                         dots = Optional.empty();
                     }
                 });
+    }
+
+    private void take(ReissueResult result, Deque<UnsentUpdate> left) {
+        for (var i = 0; i < result.passed(); i++) {
+            if (left.remove().isOpen()) {
+                node.run().tally.add(Count.DONE_AGAIN);
+            }
+        }
+        for (var remark : result.remarks()) {
+            var update = remark.on().update();
+            if (remark.isListed()) {
+                list(update);
+            } else {
+                remark.texts().keySet().forEach(position -> note(update, position));
+            }
+            remark.markStored();
+        }
     }
 
     private void note(Tagged<Transaction> update, int position) {

@@ -292,8 +292,7 @@ final class Session {
                     Response.Forgotten _,
                     Response.Left _,
                     Response.UpdatedEach _,
-                    Response.TooEarly _,
-                    Response.NotReissued _ -> {}
+                    Response.TooEarly _ -> {}
             case Response.Refused _ -> {
                 run.tally.add(Count.REFUSED);
                 if (chance.percent(10)) {

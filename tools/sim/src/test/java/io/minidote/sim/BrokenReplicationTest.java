@@ -27,6 +27,7 @@ import io.minidote.replica.Action;
 import io.minidote.replica.Change;
 import io.minidote.replica.Input;
 import io.minidote.replica.Intent;
+import io.minidote.replica.ReissueResult;
 import io.minidote.replica.Response;
 import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Again;
@@ -35,6 +36,7 @@ import io.minidote.sim.workload.Mark;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
 import io.minidote.transaction.Transaction;
+import io.minidote.transaction.UnsentUpdate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -407,24 +409,20 @@ class BrokenReplicationTest {
                                         var doubled = new ArrayList<Input>();
                                         for (var input : inputs) {
                                             doubled.add(input);
-                                            if (input
-                                                            instanceof
-                                                            Input.Reissue(
-                                                                    _,
-                                                                    var update,
-                                                                    var since,
-                                                                    var dots,
-                                                                    var keys,
-                                                                    var noted)
-                                                    && isMarked(update)) {
-                                                doubled.add(
-                                                        new Input.Reissue(
-                                                                Again.AGAIN,
-                                                                later(update),
-                                                                since,
-                                                                dots,
-                                                                keys,
-                                                                noted));
+                                            if (input instanceof Input.Reissue request) {
+                                                request.updates().stream()
+                                                        .filter(unsent -> isMarked(unsent.update()))
+                                                        .map(unsent ->
+                                                                changed(
+                                                                        unsent,
+                                                                        later(unsent.update())))
+                                                        .forEach(twin ->
+                                                                doubled.add(
+                                                                        new Input.Reissue(
+                                                                                Again.AGAIN,
+                                                                                List.of(twin),
+                                                                                request.dots(),
+                                                                                request.keys())));
                                             }
                                         }
                                         return super.step(doubled).stream()
@@ -459,25 +457,14 @@ class BrokenReplicationTest {
                                                 instanceof
                                                 Input.Reissue(
                                                         var id,
-                                                        var update,
-                                                        var since,
+                                                        var updates,
                                                         var dots,
-                                                        var keys,
-                                                        var noted)) {
-                                            var part =
-                                                    update.payload()
-                                                            .only(effect ->
-                                                                    !effect.key()
-                                                                            .equals(
-                                                                                    Mark
-                                                                                            .counter()));
-                                            return new Input.Reissue(
-                                                    id,
-                                                    update.with(part),
-                                                    since,
-                                                    dots,
-                                                    keys,
-                                                    noted);
+                                                        var keys)) {
+                                            var parts =
+                                                    updates.stream()
+                                                            .map(BrokenReplicationTest::withoutMark)
+                                                            .toList();
+                                            return new Input.Reissue(id, parts, dots, keys);
                                         }
                                         return input;
                                     }
@@ -512,6 +499,16 @@ class BrokenReplicationTest {
         };
     }
 
+    private static UnsentUpdate changed(UnsentUpdate unsent, Tagged<Transaction> update) {
+        return new UnsentUpdate(update, unsent.archived(), unsent.since());
+    }
+
+    private static UnsentUpdate withoutMark(UnsentUpdate unsent) {
+        var update = unsent.update();
+        var part = update.payload().only(effect -> !effect.key().equals(Mark.counter()));
+        return unsent.isOpen() && isMarked(update) ? changed(unsent, update.with(part)) : unsent;
+    }
+
     /// The second name of an update would hide the next update, so only marked ones get one.
     private static boolean isMarked(Tagged<Transaction> update) {
         return update.payload().effects().stream()
@@ -544,12 +541,15 @@ class BrokenReplicationTest {
                                         for (var input : inputs) {
                                             if (input
                                                     instanceof
-                                                    Input.Reissue(var id, _, _, _, _, _)) {
+                                                    Input.Reissue(var id, var updates, _, _)) {
                                                 answers.add(
                                                         new Action.Reply(
                                                                 id,
                                                                 new Response.Updated(
-                                                                        VectorClock.EMPTY, 0)));
+                                                                        VectorClock.EMPTY,
+                                                                        new ReissueResult(
+                                                                                updates.size(),
+                                                                                List.of()))));
                                             } else {
                                                 others.add(input);
                                             }

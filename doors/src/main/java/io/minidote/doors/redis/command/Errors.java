@@ -216,8 +216,7 @@ public final class Errors {
                     Response.Inspected _,
                     Response.Forgotten _,
                     Response.Left _,
-                    Response.UpdatedEach _,
-                    Response.NotReissued _ ->
+                    Response.UpdatedEach _ ->
                     throw new IllegalStateException(
                             "this door asks for updates and clocks, not for what is answered with "
                                     + response.getClass().getSimpleName().toLowerCase(Locale.ROOT));

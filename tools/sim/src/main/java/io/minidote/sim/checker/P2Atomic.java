@@ -68,7 +68,6 @@ final class P2Atomic extends Checker {
                     Response.NoRoom _,
                     Response.NoQuorum _,
                     Response.NoReplicas _,
-                    Response.NotReissued _,
                     Response.Changed _,
                     Response.OutOfMemory _ ->
                     true;
