@@ -540,14 +540,6 @@ final class Cluster {
         return cluster;
     }
 
-    /// Starts an empty edge that knows the configured nodes, and lets it join.
-    Machine addEdge(String name, String site) {
-        roles.put(name, Role.edge(site));
-        wipe(name, machines.size() + 1);
-        settle();
-        return machine(name);
-    }
-
     /// The disk is gone: a fresh replica under the old name.
     void wipe(String name, long incarnation) {
         machines.put(name, new Machine(new ReplicaId(name, incarnation)));

@@ -58,7 +58,7 @@ class ComparisonTest extends TransferScenario {
         return new KeyName(key.bucket(), key.key());
     }
 
-    private static SavedState altered(SavedState saved, Consumer<ObjectsBuilder> change) {
+    static SavedState altered(SavedState saved, Consumer<ObjectsBuilder> change) {
         var view = saved.view();
         var objects = view.objects().builder();
         change.accept(objects);

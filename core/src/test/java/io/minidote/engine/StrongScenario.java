@@ -87,6 +87,9 @@ abstract class StrongScenario {
         var ids = new TreeSet<>(voters.stream().map(voter -> voter.id).toList());
         var group = leader.view.strong().group().orElseThrow();
         for (var machine : cluster.machines.values()) {
+            if (cluster.roles.containsKey(machine.id.name())) {
+                continue; // an edge runs no group
+            }
             machine.step(
                     new Input.GroupChanged(
                             new GroupStatus(

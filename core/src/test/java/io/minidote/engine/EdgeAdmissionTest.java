@@ -1,0 +1,132 @@
+package io.minidote.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.broadcast.ExchangeLimits;
+import io.minidote.broadcast.Role;
+import io.minidote.clock.ReplicaId;
+import io.minidote.engine.Cluster.Machine;
+import io.minidote.membership.Release;
+import io.minidote.replica.Input;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/// Only hubs found a cluster and admit its members.
+class EdgeAdmissionTest extends EdgeScenario {
+
+    private static String progress(Machine machine) {
+        return machine.replica.status().progress();
+    }
+
+    private static EdgeLinks announcing(Release ofFounder) {
+        var cluster = new Cluster("a", "b");
+        cluster.releases.put("a", ofFounder);
+        cluster.releases.put("b", Release.ANNOUNCED);
+        cluster.releases.put("x", Release.ANNOUNCED);
+        cluster.machines.values().forEach(Machine::restart);
+        return new EdgeLinks(cluster);
+    }
+
+    @Test
+    void roleAndSiteOutlastASnapshotAndTheRetirement() {
+        var s = links.add("s", "shop", "b");
+        goOffline(x);
+        a.forget("x");
+        pass(8_000);
+        c.prune();
+
+        assertThat(members(c).role(s.id)).isEqualTo(Role.edge("shop"));
+        assertThat(members(c).hubs()).containsExactly(a.id, b.id, c.id);
+        assertThat(members(c).isOrWasEdge(x.id)).isTrue();
+        assertThat(members(c)).isEqualTo(members(a));
+        assertThat(c.replica.status().upgrade().sites().of(s.id)).isEqualTo("shop");
+    }
+
+    @Test
+    void edgeFoundsNoClusterAndAdmitsNoNeighbour() {
+        var first = links.add("s1", "shop", "a");
+        cluster.roles.put("s2", Role.edge("shop"));
+        cluster.wipe("s2", 50);
+        links.introduce("s2");
+        var second = cluster.machine("s2");
+        second.step(new Input.FoundCluster());
+        pass(8_000);
+
+        assertThat(progress(second)).contains("waiting for a hub");
+        assertThat(second.log).isEmpty();
+        assertThat(members(first).contains(second.id)).isFalse();
+    }
+
+    @Test
+    void edgeNeedsTheFormatLevel() {
+        var earlier = announcing(Release.LEVEL_SIX);
+        var edge = earlier.add("x", "", "b");
+        assertThat(progress(edge)).contains("an edge needs format level 7");
+
+        earlier.cluster.releases.put("a", Release.ANNOUNCED);
+        earlier.restart(earlier.cluster.machine("a"));
+        earlier.pass(10_000);
+        assertThat(edge.replica.serves()).isTrue();
+    }
+
+    @Test
+    void edgeWithALowerLimitOfTransactionsIsRefused() {
+        var hubs = announcing(Release.ANNOUNCED);
+        var usual = ExchangeLimits.DEFAULT;
+        hubs.cluster.limits =
+                new ExchangeLimits(
+                        4_096,
+                        usual.earlierTransactionBytes(),
+                        usual.waitingBytes(),
+                        usual.windowBytes(),
+                        usual.tailBytes(),
+                        usual.messageBytes(),
+                        usual.transfers(),
+                        usual.reportEvery(),
+                        usual.helloEvery(),
+                        usual.retryAfter());
+
+        assertThat(progress(hubs.add("x", "", "a")))
+                .contains("limit.transaction is 4096 bytes at this edge");
+    }
+
+    @Test
+    void hubsThatAllLostTheirIdsContinueWithoutTheEdge() {
+        links.disconnect("x");
+        for (var hub : List.of(a, b, c)) {
+            hub.restartAs(new ReplicaId(hub.id.name(), 70));
+        }
+        cluster.introduce("a", "b", "c");
+        pass(10_000);
+
+        assertThat(List.of(a, b, c)).allMatch(hub -> hub.replica.serves());
+    }
+
+    @Test
+    void emptyHubDoesNotJoinThroughAnEdge() {
+        cluster.isolate("a");
+        cluster.wipe("a", 70);
+        links.connect("x", "a");
+        pass(8_000);
+
+        assertThat(cluster.machine("a").replica.status().cluster()).isZero();
+        assertThat(progress(cluster.machine("a"))).isEqualTo("waiting to hear from b, c");
+    }
+
+    @Test
+    void replicaThatWasAdmittedWithAnotherRoleIsRenewed() {
+        cluster.roles.put("y", Role.edge(""));
+        cluster.wipe("y", 50);
+        var y = cluster.machine("y");
+        y.holdFiles = true;
+        links.connect("y", "a");
+        pass(2_000);
+        assertThat(members(a).isEdge(y.id)).isTrue();
+
+        y.holdFiles = false;
+        cluster.roles.remove("y");
+        links.restart(y);
+        pass(15_000);
+        assertThat(y.renew).isTrue();
+    }
+}
