@@ -9,6 +9,7 @@ import io.lettuce.core.ScriptOutputType;
 import io.minidote.local.FreePorts;
 import io.minidote.local.LocalCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
@@ -38,6 +39,9 @@ class BusyScriptTest {
             var pipeline = client.connect();
             pipeline.setAutoFlushCommands(false);
             var batch = Stream.of("a", "b", "c").map(pipeline.async()::incr).toList();
+            var queued = cluster.node(0).connect(Duration.ofMinutes(1));
+            var _ = queued.call("MULTI");
+            var _ = queued.call("INCR", "a");
             other.configSet("lua-time-limit", "100");
 
             var answer =
@@ -51,6 +55,13 @@ class BusyScriptTest {
             for (var reply : batch) {
                 assertThatThrownBy(reply::get).cause().hasMessageStartingWith("BUSY ");
             }
+            assertThat(queued.call("EXEC").toString()).containsPattern("EXECABORT .*BUSY ");
+            var _ = queued.call("MULTI");
+            assertThat(queued.call("INCR", "a").toString()).contains("BUSY ");
+            assertThat(queued.call("EXEC").toString())
+                    .as("after a refused command")
+                    .containsPattern("EXECABORT .*BUSY ");
+            queued.close();
             assertThat(other.scriptKill()).isEqualTo("OK");
 
             assertThatThrownBy(answer::get)

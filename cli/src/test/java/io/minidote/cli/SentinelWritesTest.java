@@ -119,6 +119,7 @@ class SentinelWritesTest {
         assertThat(ask(0, "ROLE")).startsWith("slave " + address(1) + " connected");
         assertThat(ask(0, "INFO replication")).contains("role:slave", "master_port:" + port);
         assertThat(ask(0, "HELLO 2")).contains("role replica");
+        assertThat(ask(0, "CONFIG GET replicaof")).isEqualTo("replicaof " + address(1));
         assertThat(ask(1, "ROLE")).startsWith("master");
         assertThat(nodes.getFirst().server().node().readiness().reasons()).isEmpty();
 

@@ -152,6 +152,30 @@ class ServerTest {
     }
 
     @Test
+    void changesSinceTheLastSaveAreCountedAtOnce() throws IOException {
+        var configuration = configuration();
+        try (var server = Server.open(configuration);
+                var client = client(server)) {
+            for (var i = 0; i < 20; i++) {
+                var before = unsaved(client.info("persistence"));
+                client.incr("n");
+                assertThat(unsaved(client.info("persistence"))).isGreaterThan(before);
+            }
+            client.save();
+            assertThat(unsaved(client.info("persistence"))).isLessThan(20);
+        }
+        try (var server = Server.open(configuration);
+                var client = client(server)) {
+            assertThat(unsaved(client.info("persistence"))).as("after a start").isLessThan(20);
+        }
+    }
+
+    private static long unsaved(String info) {
+        return Long.parseLong(
+                info.replaceFirst("(?s).*rdb_changes_since_last_save:(\\d+).*", "$1"));
+    }
+
+    @Test
     void aDigestIsTold() throws IOException {
         try (var server = Server.open(configuration());
                 var client = client(server)) {

@@ -89,7 +89,7 @@ final class Reports {
                 loop.archive().snapshotBytes(),
                 loop.archive().largestSnapshot(loop.log()),
                 loop.archive().savedAt(),
-                loop.archive().savedTransactions(),
+                Math.max(0, loop.log().appended() - loop.archive().savedTransactions()),
                 loop.archive().isSaving());
     }
 

@@ -208,6 +208,7 @@ public final class Archive {
     private void countSnapshots(Incarnation incarnation) throws IOException {
         snapshotBytes = incarnation.snapshots().bytes();
         newestBytes = incarnation.snapshots().newestBytes();
+        savedTransactions = incarnation.snapshots().newestIndex();
     }
 
     /// Whether anything was appended that no snapshot has.
@@ -334,7 +335,6 @@ public final class Archive {
     private void wrote(Incarnation incarnation, SavedState saved) throws IOException {
         countSnapshots(incarnation);
         savedAt = Optional.of(Instant.now());
-        savedTransactions = saved.appends();
     }
 
     private SavedCodec.Sink abortable(SavedCodec.Sink file) {

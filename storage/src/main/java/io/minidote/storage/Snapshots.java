@@ -120,6 +120,12 @@ public final class Snapshots {
         return true;
     }
 
+    /// The number of frames in the newest snapshot; 0 if there is none.
+    public synchronized long newestIndex() throws IOException {
+        var names = names();
+        return names.isEmpty() ? 0 : SnapshotFormat.logIndex(names.getFirst());
+    }
+
     /// The size of the newest snapshot; 0 if there is none.
     public synchronized long newestBytes() throws IOException {
         var names = names();

@@ -65,6 +65,25 @@ class CommandStatsTest {
     }
 
     @Test
+    void theCommandsOfScriptsAreCounted() throws Exception {
+        try (var door = open();
+                var me = new RespClient(door.address())) {
+            me.ask(
+                    "EVAL",
+                    "redis.call('SET', 'k', 'v') redis.pcall('INCR', 'k') redis.pcall('GET')",
+                    "0");
+            me.ask("EVAL_RO", "redis.call('GET', 'k') redis.pcall('SET', 'k', 'w')", "0");
+            me.ask("EVAL", "coroutine.wrap(function() redis.call('GET', 'absent') end)()", "0");
+            assertThat(me.ask("INFO", "commandstats"))
+                    .containsPattern("cmdstat_set:calls=1,[^:]*,rejected_calls=1,failed_calls=0")
+                    .containsPattern("cmdstat_incr:calls=1,[^:]*,rejected_calls=0,failed_calls=1")
+                    .containsPattern("cmdstat_get:calls=2,[^:]*,rejected_calls=1,failed_calls=0")
+                    .contains("cmdstat_eval:calls=2,", "cmdstat_eval_ro:calls=1,");
+            assertThat(me.ask("INFO", "stats")).contains("keyspace_hits:1", "keyspace_misses:1");
+        }
+    }
+
+    @Test
     void whatIsSlowIsKeptAsFarAsWanted() throws Exception {
         try (var door = open();
                 var me = new RespClient(door.address())) {

@@ -16,6 +16,27 @@ class PausedWaitersTest extends OneDoor {
     private static final String ENTRIES =
             "EVAL for_i,v_in_ipairs(ARGV)do_redis.call('XADD','k','*','f',v)end 0 first second third";
 
+    @Test
+    void pfcountWaitsLikeAWriteAsInRedis() throws IOException {
+        try (var door = open(Replicas.running("a").node("a"));
+                var operator = client(door);
+                var alone = client(door);
+                var queued = client(door)) {
+            operator.ask("PFADD", "k", "x");
+            queued.ask("MULTI");
+            queued.ask("PFCOUNT", "k");
+            operator.ask("CLIENT", "PAUSE", "60000", "WRITE");
+            alone.say("PFCOUNT", "k");
+            queued.say("EXEC");
+            awaitClients(operator, 3, 2);
+            assertThat(operator.ask("EXISTS", "k")).isEqualTo(":1");
+
+            operator.ask("CLIENT", "UNPAUSE");
+            assertThat(alone.answer()).isEqualTo(":1");
+            assertThat(queued.answer()).isEqualTo("[:1]");
+        }
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = ';',

@@ -86,7 +86,7 @@ public record StatusReport(
     /// @param snapshots bytes of the snapshots
     /// @param largestSnapshot bytes of the largest snapshot for which the disk has room
     /// @param savedAt time of the newest snapshot, if one was written since the start
-    /// @param savedTransactions number of transactions in it
+    /// @param unsavedTransactions number of transactions since the newest snapshot
     /// @param isSaving whether another one is in progress
     public record Disk(
             long log,
@@ -96,7 +96,7 @@ public record StatusReport(
             long snapshots,
             OptionalLong largestSnapshot,
             Optional<Instant> savedAt,
-            long savedTransactions,
+            long unsavedTransactions,
             boolean isSaving) {}
 
     /// The replicas and nodes of the cluster.
@@ -376,9 +376,7 @@ public record StatusReport(
                 put(lines, "memory_", memory());
             }
             case "persistence" -> {
-                lines.put(
-                        "rdb_changes_since_last_save",
-                        Long.toString(Math.max(0, replica.appended() - disk.savedTransactions())));
+                lines.put("rdb_changes_since_last_save", Long.toString(disk.unsavedTransactions()));
                 lines.put("rdb_bgsave_in_progress", disk.isSaving() ? "1" : "0");
                 lines.put("aof_current_size", Long.toString(disk.log()));
                 lines.put("aof_last_write_status", diskFull ? "err" : "ok");

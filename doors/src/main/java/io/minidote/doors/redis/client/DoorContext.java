@@ -282,6 +282,7 @@ public final class DoorContext implements ScriptContext {
         return rates;
     }
 
+    @Override
     public CommandStats commandStats() {
         return commandStats;
     }

@@ -84,6 +84,9 @@ public enum Trait implements Fact {
     /// Its connection belongs to a tool such as `minidote backup`, which has to stay at its node.
     OF_TOOLS,
 
+    /// It only reads, but CLIENT PAUSE WRITE holds it back. In Redis it may change its keys.
+    PAUSES_WITH_WRITES,
+
     /// CLIENT PAUSE never holds it back.
     ENDS_PAUSE,
 

@@ -13,6 +13,7 @@ import io.minidote.doors.redis.command.Errors;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.command.StoredReply;
 import io.minidote.doors.redis.protocol.Answer;
+import io.minidote.doors.redis.script.Scripts;
 import io.minidote.doors.redis.statistics.ClientInfo;
 import io.minidote.doors.users.User;
 import io.minidote.execution.InteractiveTransaction;
@@ -202,7 +203,10 @@ public final class ClientTransaction {
         var said = multi.get();
         var looks = end();
         if (said.spoilt()) {
-            replyQueue.reply(Errors.TRANSACTION_ABORTED);
+            replyQueue.reply(
+                    client.door().runningScript().isBusy() && replyQueue.isEmpty()
+                            ? said.givenUp(Scripts.BUSY)
+                            : Errors.TRANSACTION_ABORTED);
         } else if (said.crossesSlots()) {
             replyQueue.reply(RequestSlots.CROSS_SLOT);
         } else if (kept.isPresent() && said.talks()) {

@@ -221,7 +221,7 @@ final class RequestChecks {
         if (door.throttle().delays(command, request)) {
             return Optional.of(() -> !isThrottled(command, request) && !isPaused(true));
         }
-        var writes = door.pause().left(true) > 0 && changesData(command, request);
+        var writes = door.pause().left(true) > 0 && pausesWithWrites(command, request);
         return isPaused(writes) && !command.has(Trait.ENDS_PAUSE)
                 ? Optional.of(() -> !isPaused(writes))
                 : Optional.empty();
@@ -233,8 +233,14 @@ final class RequestChecks {
                         && step.writes(client.connected());
     }
 
-    /// Whether CLIENT PAUSE WRITE applies to a request. The writer also runs scripts that only
-    /// read.
+    /// Whether CLIENT PAUSE WRITE applies to a request.
+    private boolean pausesWithWrites(Command command, Request request) {
+        return command.has(Trait.RUNS_TRANSACTION)
+                ? transaction.hasQueued(this::pausesWithWrites)
+                : command.has(Trait.PAUSES_WITH_WRITES) || changesData(command, request);
+    }
+
+    /// The writer also runs scripts that only read.
     private boolean changesData(Command command, Request request) {
         if (command.has(Trait.RUNS_TRANSACTION)) {
             return transaction.hasQueued(this::changesData);

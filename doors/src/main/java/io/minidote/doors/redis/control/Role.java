@@ -28,6 +28,11 @@ final class Role {
                 .orElseGet(() -> Answer.many(Answer.bulk("master"), offset, Answer.NOTHING));
     }
 
+    /// The setting `replicaof` of Redis: empty for a master.
+    static String replicaOf(DoorContext door) {
+        return master(door).map(address -> host(address) + " " + port(address)).orElse("");
+    }
+
     static void describe(DoorContext door, BiConsumer<String, String> lines) {
         var master = master(door);
         lines.accept("role", master.isPresent() ? "slave" : "master");

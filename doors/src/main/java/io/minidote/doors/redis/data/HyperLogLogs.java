@@ -15,6 +15,7 @@ import io.minidote.doors.redis.command.KeyAccess;
 import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
+import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.types.HyperLogLogKeys;
 import io.minidote.doors.redis.types.RedisType;
@@ -47,7 +48,8 @@ public final class HyperLogLogs {
                             "Estimates the number of different elements in one or several keys; the "
                                     + "standard error is 0.81 %.",
                             HyperLogLogs::count,
-                            Fact.Work.SHORT),
+                            Fact.Work.SHORT,
+                            Trait.PAUSES_WITH_WRITES),
                     HYPERLOGLOG.write(
                             "pfmerge destination [source …]",
                             Manner.ADDS,

@@ -5,6 +5,7 @@ import io.minidote.doors.redis.command.RequestContext;
 import io.minidote.doors.redis.options.RedisDoorOptions;
 import io.minidote.doors.redis.pubsub.Invalidations;
 import io.minidote.doors.redis.pubsub.KeyEvents;
+import io.minidote.doors.redis.statistics.CommandStats;
 import io.minidote.doors.redis.statistics.Monitors;
 
 /// The components of a door that its scripts need.
@@ -22,6 +23,8 @@ public interface ScriptContext extends RequestContext {
     RunningScript runningScript();
 
     Monitors monitors();
+
+    CommandStats commandStats();
 
     KeyEvents keyEvents();
 

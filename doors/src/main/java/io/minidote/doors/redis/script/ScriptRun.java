@@ -29,6 +29,9 @@ final class ScriptRun {
 
     private static final Answer UNKNOWN = Answer.error("Unknown Redis command called from script");
 
+    private static final Answer NOT_ALLOWED =
+            Answer.error("This Redis command is not allowed from script");
+
     private final Attempt attempt;
     private final ReadContext context;
     private final Request request;
@@ -105,16 +108,18 @@ final class ScriptRun {
 
     private Answer answer(Command command, Bytes[] words) {
         if (command.action() instanceof Action.Refuse(var why)) {
-            return why;
+            return rejected(command, why);
         }
         if (command.action() instanceof Action.Contain && words.length > 1) {
             return UNKNOWN; // no subcommand of it
         }
         if (!command.takes(words.length)) {
-            return Answer.error("Wrong number of args calling Redis command from script");
+            return rejected(
+                    command,
+                    Answer.error("Wrong number of args calling Redis command from script"));
         }
         if (command.manner().flags().contains("noscript")) {
-            return Answer.error("This Redis command is not allowed from script");
+            return rejected(command, NOT_ALLOWED);
         }
         // Each call leaves other things to chance, and the same ones when it is done again.
         var asked =
@@ -127,9 +132,33 @@ final class ScriptRun {
                         request.reader());
         var refused = refusal(command, asked);
         if (refused.isPresent()) {
-            return refused.get();
+            return rejected(command, refused.get());
         }
-        ScriptContext.of(request).monitors().showCall(command, asked);
+        if (!writes && command.reading().isEmpty() && command.changing().isPresent()) {
+            return rejected(
+                    command,
+                    Answer.error("Write commands are not allowed from read-only scripts."));
+        }
+        var door = ScriptContext.of(request);
+        door.monitors().showCall(command, asked);
+        var began = System.nanoTime();
+        var answer = run(command, asked);
+        if (Charges.counts()) {
+            door.commandStats()
+                    .of(command)
+                    .countInScript(asked, System.nanoTime() - began, answer, context);
+        }
+        return answer;
+    }
+
+    private Answer rejected(Command command, Answer why) {
+        if (Charges.counts()) {
+            ScriptContext.of(request).commandStats().rejected(command);
+        }
+        return why;
+    }
+
+    private Answer run(Command command, Request asked) {
         var reading = command.reading();
         if (reading.isPresent()) {
             ScriptContext.of(request).invalidations().reads(command, asked);
@@ -143,9 +172,7 @@ final class ScriptRun {
             return select(asked);
         }
         var inScript = command.fact(Fact.InScript.class);
-        return inScript == null
-                ? Answer.error("This Redis command is not allowed from script")
-                : inScript.reading().answer(context, asked);
+        return inScript == null ? NOT_ALLOWED : inScript.reading().answer(context, asked);
     }
 
     private Optional<Answer> refusal(Command command, Request asked) {
@@ -184,9 +211,6 @@ final class ScriptRun {
     }
 
     private Answer change(Command command, Command.Changing changing, Request asked) {
-        if (!writes) {
-            return Answer.error("Write commands are not allowed from read-only scripts.");
-        }
         ScriptContext.of(request).keyEvents().note(attempt, command, asked);
         var answer = attempt.answer(changing, asked);
         if (attempt.hasFailed()) {

@@ -115,6 +115,24 @@ public final class CommandStats {
                 long nanos,
                 Answer answer,
                 @Nullable ReadContext context) {
+            add(tally, request, nanos, answer, context);
+            if (told) {
+                slow.note(nanos / 1_000, request, asker);
+                latency.note(command, nanos / 1_000);
+            }
+        }
+
+        /// Counts a completed call of a script, on any thread. The slow log shows only the script.
+        public void countInScript(Request request, long nanos, Answer answer, ReadContext context) {
+            add(ofAnyThread, request, nanos, answer, context);
+        }
+
+        private void add(
+                Tally tally,
+                Request request,
+                long nanos,
+                Answer answer,
+                @Nullable ReadContext context) {
             var hasFailed =
                     answer instanceof Answer.Failure || answer instanceof Answer.ScriptFailure;
             if (hasFailed) {
@@ -127,10 +145,6 @@ public final class CommandStats {
                 tally.count(index, nanos, hits, 1 - hits);
             } else {
                 countKeys(tally, request, nanos, answer, context);
-            }
-            if (told) {
-                slow.note(nanos / 1_000, request, asker);
-                latency.note(command, nanos / 1_000);
             }
         }
 
