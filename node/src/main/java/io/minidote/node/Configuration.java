@@ -525,6 +525,11 @@ public final class Configuration {
         return get(Setting.NODE_ROLE).equals("edge");
     }
 
+    /// Whether this node opens no port for peers: it is an edge without a site.
+    public boolean onlyDialsOut() {
+        return !LinkOptions.listens(role());
+    }
+
     Role role() {
         return isEdge() ? Role.edge(get(Setting.NODE_SITE)) : Role.HUB;
     }

@@ -51,6 +51,7 @@ public final class PortWarnings {
         }
         var peers = configuration.get(Setting.PEER_HOST);
         if (configuration.linked()
+                && !configuration.onlyDialsOut()
                 && OpenPorts.isReachable(peers)
                 && configuration.get(Setting.PEER_TLS_CERTIFICATE).isEmpty()) {
             open.add(

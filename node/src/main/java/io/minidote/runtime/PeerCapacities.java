@@ -15,9 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /// The size of the data that each connected peer can hold, as the peers report it: within two
-/// seconds of a change or a new connection, and twice a minute.
+/// seconds of a change or a new connection, and twice a minute. Between an edge and its hub, an
+/// unchanged report is not repeated.
 ///
 /// All nodes hold the same data, so what one node accepts has to fit into the others.
 public final class PeerCapacities {
@@ -51,6 +53,11 @@ public final class PeerCapacities {
         var question =
                 new Envelope(self, view.membership().cluster(), new PeerMessage.AskForCapacity());
         var message = PeerCodec.write(new Envelope(self, view.membership().cluster(), capacity));
+        var edges =
+                view.membership().edges().keySet().stream()
+                        .map(ReplicaId::name)
+                        .collect(Collectors.toSet());
+        var isEdge = view.membership().isEdge(self);
         link.get()
                 .status()
                 .peers()
@@ -58,17 +65,18 @@ public final class PeerCapacities {
                     if (counts.connected() && mayAsk && !peers.containsKey(peer)) {
                         link.get().send(peer, PeerCodec.write(question), Priority.URGENT);
                     }
-                    if (counts.connected() && (!mayAsk || isDue(peer, capacity, now))) {
+                    var repeats = isEdge == edges.contains(peer);
+                    if (counts.connected() && (!mayAsk || isDue(peer, capacity, now, repeats))) {
                         told.put(peer, new Told(capacity, now));
                         link.get().send(peer, message, Priority.URGENT);
                     }
                 });
     }
 
-    private boolean isDue(String peer, Capacity capacity, Instant now) {
+    private boolean isDue(String peer, Capacity capacity, Instant now, boolean repeats) {
         var before = told.get(peer);
         return before == null
-                || !now.isBefore(before.at().plus(REPEAT_EVERY))
+                || repeats && !now.isBefore(before.at().plus(REPEAT_EVERY))
                 || capacity.memory() != before.capacity().memory()
                 || Math.abs(capacity.snapshot() - before.capacity().snapshot())
                         > capacity.snapshot() / 64;

@@ -131,6 +131,9 @@ public record Serve(Optional<Path> file, Map<String, String> flags, boolean stop
         var peers =
                 server.unjoinable()
                         .map("no peers (%s)"::formatted)
+                        .or(() ->
+                                Optional.of("no port for peers")
+                                        .filter(_ -> configuration.onlyDialsOut()))
                         .orElseGet(() ->
                                 "peers at %s:%s"
                                         .formatted(
