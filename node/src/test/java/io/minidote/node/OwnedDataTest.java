@@ -75,6 +75,18 @@ class OwnedDataTest {
         assertThat(startAndKill(SyncMode.EVERYSEC)).isNotEqualTo(first);
     }
 
+    /// Without the mark, no boot or mount can make a new replica.
+    @Test
+    void anEdgeLeavesNoMarkButObeysThatOfAHub() throws IOException {
+        var edge = configuration(SyncMode.EVERYSEC).with(Setting.NODE_ROLE, "edge");
+        var first = startAndKill(SyncMode.EVERYSEC);
+        Files.writeString(mark(), "");
+        try (var storage = OwnedData.open(edge)) {
+            assertThat(storage.replica()).isNotEqualTo(first);
+            assertThat(mark()).doesNotExist();
+        }
+    }
+
     @Test
     void aSuccessorSurvivesAKillToo() throws IOException {
         try (var storage = OwnedData.open(configuration(SyncMode.EVERYSEC))) {

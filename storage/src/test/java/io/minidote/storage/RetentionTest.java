@@ -77,6 +77,15 @@ class RetentionTest {
     }
 
     @Test
+    void thoseOfAnEdgeOutliveAllLimits() {
+        var pinned = UnsharedUpdates.allOf("a", true).then(new UnsharedUpdates("a", upTo(15)));
+        var nothing = new Retention(0, Duration.ZERO, 0, Duration.ZERO).sparing(pinned);
+        assertThat(nothing.judge(STRETCHES, TOTAL, 0, 30, upTo(0), NOW))
+                .isEqualTo(new Retention.Verdict(1, 200));
+        assertThat(judge(nothing, 30, 30).stretches()).isEqualTo(3);
+    }
+
+    @Test
     void norMoreThanTheDiskHasRoomForUnderAnyLimits() {
         var most = new Retention(Long.MAX_VALUE, WEEK, Long.MAX_VALUE, WEEK);
         assertThat(most.judge(STRETCHES, TOTAL, 250, 30, upTo(0), NOW))
