@@ -38,6 +38,7 @@ class JvmOptionsTest {
                 .satisfiesExactly(
                         call -> assertThat(call).contains("-XX:AOTMode=record", "rehearse"),
                         call -> assertThat(call).contains("-XX:AOTMode=create", "-XX:AOTCache="),
+                        call -> assertThat(call).endsWith("-Xinternalversion"),
                         call -> assertThat(call).contains("-XX:AOTCache=", "serve"))
                 .allSatisfy(call ->
                         assertThat(call)
@@ -303,6 +304,30 @@ class JvmOptionsTest {
                 ". \"$DEPLOY/lib/machine.sh\"; measure_machine 2 .; limit_heap 50; echo $((memory >> 20)) $heap_option";
         assertThat(new Shell(folder).run(commands))
                 .isEqualTo(mebibytes + " -XX:MaxRAMPercentage=" + percent);
+    }
+
+    /// systemd gives up after exit code 2.
+    @ParameterizedTest
+    @CsvSource({
+        "echo -XX:+Misspelt >conf/local.options;, Misspelt",
+        "MINIDOTE_JAVA_OPTS=-Xss4mb, -Xss4mb",
+        "JDK_JAVA_OPTIONS=--misspelt, Unrecognized option",
+        "JAVA_TOOL_OPTIONS=-XX:MaxGCPauseMillis=soon, Improperly specified"
+    })
+    void refusedOptionOfANodeIsAWrongConfiguration(String choice, String reason) throws Exception {
+        var commands =
+                "cp -r \"$DEPLOY\"/{bin,lib,conf} .; export MINIDOTE_JAVA_HOME='%s'; %s bin/minidote serve 2>&1"
+                        .formatted(System.getProperty("java.home"), choice);
+        assertThat(new Shell(folder).run(2, commands))
+                .contains(reason, "Java refuses an option", "conf/local.options");
+    }
+
+    @Test
+    void nodeWithoutOwnOptionsStartsJavaOnce() throws Exception {
+        var commands =
+                "echo 'echo call >>calls' >>java/bin/java; unset {MINIDOTE_JAVA_OPTS,JDK_JAVA_OPTIONS,JAVA_TOOL_OPTIONS}; bin/minidote serve";
+        arguments("25", commands);
+        assertThat(Files.readAllLines(folder.resolve("calls"))).hasSize(1);
     }
 
     @Test

@@ -478,6 +478,11 @@ public final class Configuration {
                         : OptionalLong.of(total.bytes(MemoryPlan.machine())));
     }
 
+    /// A warning for the log of a server, if `memory.max` is probably lower than intended.
+    public Optional<String> memoryWarning() {
+        return TotalLimits.smallPercentage(this, memoryPlan());
+    }
+
     private MemoryGuard memoryGuard(Eviction eviction) {
         var plan = memoryPlan();
         var guard =
@@ -575,11 +580,7 @@ public final class Configuration {
                 memoryGuard(eviction),
                 bans(),
                 get(Setting.SHUTDOWN_TIMEOUT),
-                new FailoverSettings(
-                        get(Setting.START_CATCH_UP),
-                        get(Setting.CONNECT_BARRIER),
-                        get(Setting.CONNECT_HAND_BACK),
-                        !isSet(Setting.START_CATCH_UP)),
+                failover(),
                 get(Setting.STRONG_TIMEOUT),
                 get(Setting.STRONG_KEYS),
                 GroupOptions.of(get(Setting.STRONG_VOTERS)),
@@ -587,6 +588,16 @@ public final class Configuration {
                 new DiskWatch(),
                 fresh -> replica(fresh, eviction),
                 this::logOptions);
+    }
+
+    /// Another `start.catch-up` than the default also limits the time until the node is ready.
+    FailoverSettings failover() {
+        var catchUp = get(Setting.START_CATCH_UP);
+        return new FailoverSettings(
+                catchUp,
+                get(Setting.CONNECT_BARRIER),
+                get(Setting.CONNECT_HAND_BACK),
+                catchUp.equals(Setting.START_CATCH_UP.byDefault()));
     }
 
     private CopyRule copies() {

@@ -76,7 +76,7 @@ interface NodeSettings {
             Setting.duration(
                     "start.catch-up",
                     FailoverSettings.USUAL.catchUp(),
-                    "maximum wait for missed updates before a node serves; 0 s: none. Unless it is set, the node is not ready while they still arrive");
+                    "maximum wait for missed updates before a node serves; 0 s: none. With the default, the node stays not ready while they still arrive");
 
     Setting<FailoverSettings.BarrierMode> CONNECT_BARRIER =
             new Setting<>(

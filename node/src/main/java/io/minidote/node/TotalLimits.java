@@ -1,6 +1,7 @@
 package io.minidote.node;
 
 import io.minidote.memory.MemoryPlan;
+import io.minidote.runtime.Readable;
 import java.util.Optional;
 
 /// The limits that follow from `memory.total` unless they are set.
@@ -30,6 +31,27 @@ final class TotalLimits {
         return data == Setting.MEMORY_MAX.byDefault().bytes(plan.base())
                 ? Optional.empty()
                 : Optional.of(new Amount.Fixed(data));
+    }
+
+    /// A warning if a percentage in `memory.max` gives less than the default. It refers to half of
+    /// `memory.total`, and an operator may have meant the whole.
+    static Optional<String> smallPercentage(Configuration configuration, MemoryPlan plan) {
+        var given = configuration.get(Setting.MEMORY_MAX);
+        var bytes = given.bytes(plan.base());
+        if (!configuration.isSet(Setting.MEMORY_MAX)
+                || given instanceof Amount.Fixed
+                || plan.base() != plan.total() / 2
+                || bytes + MIB > plan.data()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                ("memory.max is %s (%s) of half of memory.total, so the data gets %s instead of the"
+                                + " default of %s; remove the setting, or give a size")
+                        .formatted(
+                                configuration.text(Setting.MEMORY_MAX),
+                                configuration.source(Setting.MEMORY_MAX),
+                                Readable.bytes(bytes),
+                                Readable.bytes(plan.data())));
     }
 
     /// Transactions end before their old versions make updates wait.

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.minidote.base.Bytes;
 import io.minidote.link.PeerAddress;
 import io.minidote.link.TlsFiles;
+import io.minidote.memory.MemoryPlan;
+import io.minidote.replica.FailoverSettings;
 import io.minidote.state.KeyPrefix;
 import io.minidote.state.MemoryLimit;
 import io.minidote.storage.SyncMode;
@@ -516,6 +518,33 @@ class ConfigurationTest {
                 .isEqualTo("127.0.0.1,-::1");
         assertThatThrownBy(() -> saved("peer.host = \"127.0.0.1 ::1\"".getBytes(UTF_8)))
                 .hasMessageContaining("must be one address or host name");
+    }
+
+    @Test
+    void printedDefaultOfTheCatchUpActsAsTheDefault() throws IOException {
+        assertThat(load(Configuration.defaults().print(), Map.of(), Map.of()).failover())
+                .isEqualTo(Configuration.defaults().failover())
+                .matches(FailoverSettings::reportsBacklog);
+        assertThat(load("start.catch-up = '5 s'", Map.of(), Map.of()).failover().reportsBacklog())
+                .isFalse();
+    }
+
+    @Test
+    void percentageOfMemoryBelowTheDefaultCausesAWarning() throws IOException {
+        var gib = 1L << 30;
+        var server = new MemoryPlan(8 * gib, 4 * gib, 4 * gib);
+        var half = load("memory.max = '50 %'", Map.of(), Map.of());
+        assertThat(TotalLimits.smallPercentage(half, server).orElseThrow())
+                .contains("50 %", "minidote.toml:1", "half of memory.total", "default of 4");
+
+        var smallServer = new MemoryPlan(gib, gib / 2, gib / 4);
+        assertThat(TotalLimits.smallPercentage(half, smallServer)).isEmpty();
+        var tenth = load("memory.max = '10 %'", Map.of(), Map.of());
+        var withOwnHeap = new MemoryPlan(8 * gib, 6 * gib, 3 * gib);
+        assertThat(TotalLimits.smallPercentage(tenth, withOwnHeap)).isEmpty();
+        var size = load("memory.max = '16 MiB'", Map.of(), Map.of());
+        assertThat(TotalLimits.smallPercentage(size, server)).isEmpty();
+        assertThat(TotalLimits.smallPercentage(Configuration.defaults(), server)).isEmpty();
     }
 
     @Test

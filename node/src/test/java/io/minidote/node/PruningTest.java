@@ -51,7 +51,7 @@ class PruningTest {
                     .doesNotContain("\"held_back_bytes\":0,")
                     .contains("\"held_back_by\":\"b#");
             assertThat(told(nodes.get("a"), "status"))
-                    .containsPattern("held back .* of the log, for b#.*, which has not confirmed");
+                    .containsPattern("log kept .*B for b#.*, which has not confirmed");
         }
     }
 

@@ -76,6 +76,9 @@ public final class Server implements AutoCloseable {
         var heap = wanted.memoryPlan().base();
         var disk = FileDisk.size(wanted.get(Setting.DATA_DIR)).orElse(Long.MAX_VALUE);
         var configuration = wanted.within(heap).onDisk(disk).withClientLimits(heap);
+        configuration
+                .memoryWarning()
+                .ifPresent(text -> LoggerFactory.getLogger(Server.class).warn(text));
         var security = security(configuration);
         var login = ShardLogin.of(configuration);
         var node = new Node();

@@ -280,8 +280,8 @@ public final class StatusText {
         report.blocking()
                 .ifPresent(member ->
                         facts.put(
-                                "held back",
-                                "%s of the log, for %s, which has not confirmed %s updates"
+                                "log kept",
+                                "%s for %s, which has not confirmed %s updates"
                                         .formatted(
                                                 bytes(report.disk().heldBack()),
                                                 member.replica(),
