@@ -2,6 +2,7 @@ package io.minidote.sim;
 
 import io.minidote.broadcast.Role;
 import io.minidote.clock.VectorClock;
+import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -42,6 +43,9 @@ final class Nodes implements Iterable<SimulatedNode> {
 
     private SimulatedNode add(String name, List<String> peers) {
         var node = new SimulatedNode(name, peers, this, run, network, chance.split(), maker);
+        if (node.isEdge()) {
+            run.tell(new Event.EdgeAdded(name));
+        }
         nodes.add(node);
         network.add(node);
         return node;

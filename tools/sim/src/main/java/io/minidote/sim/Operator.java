@@ -323,7 +323,7 @@ final class Operator {
         }
     }
 
-    private void forget(
+    void forget(
             SimulatedNode asked, ReplicaId replica, boolean force, boolean diskDestroyed) {
         forgetting++;
         run.groups.forcedRemovals += force ? 1 : 0;

@@ -622,6 +622,7 @@ final class RunningNode {
     private void store(Instant floor) throws IOException {
         try {
             TimeFloorFile.write(folder, floor);
+            run.tell(new Event.TimeFloorStored(self, floor));
         } catch (DiskFull _) {
             // The earlier floor stays.
         }

@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import java.util.stream.Stream;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
@@ -268,6 +269,9 @@ public final class Simulation {
         }
         if (run.has(Feature.EDGES) && faultInjector.everyLinkWorks()) {
             stayIdle();
+            if (options.faulty().isEmpty() && !run.has(Feature.SLOW_LINKS) && quiet()) {
+                forgetAnEdge();
+            }
         }
         options.faulty().ifPresent(this::turnFaulty);
     }
@@ -280,6 +284,30 @@ public final class Simulation {
         run.tell(new Event.IdleBegan());
         runFor(IDLE_FOR * greeting);
         run.tell(new Event.IdleEnded(IDLE_FOR));
+    }
+
+    /// Stops an edge and those of the other sites for good, and lets a hub forget the first.
+    private void forgetAnEdge() {
+        var edges = nodes.stream().filter(SimulatedNode::isEdge).toList();
+        var distant =
+                edges.stream()
+                        .skip(1)
+                        .filter(it -> !run.roles.areLinked(it.name(), edges.getFirst().name()))
+                        .toList();
+        if (distant.isEmpty()) {
+            return;
+        }
+        var edge = edges.getFirst();
+        var greeting = SmallSettings.GREETING.toNanos() / 1_000;
+        for (var node : Stream.concat(distant.stream(), Stream.of(edge)).toList()) {
+            node.crash(false);
+            node.stayDown(Integer.MAX_VALUE);
+        }
+        runFor(SETTLED_AFTER * greeting);
+        operator.forget(nodes.hubs().getLast(), edge.self(), false, false);
+        runFor(SETTLED_AFTER * greeting);
+        var hubs = outcomes().stream().filter(it -> !run.roles.isEdge(it.at().name())).toList();
+        run.tell(new Event.ForgottenWithoutDistantEdges(edge.self(), hubs));
     }
 
     private void awaitQuiet() {

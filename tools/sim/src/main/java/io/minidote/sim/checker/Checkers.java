@@ -27,6 +27,7 @@ public final class Checkers {
                 new P10Identity(),
                 new OneMemberStays(),
                 new RemovalsEnd(),
+                new HubsIgnoreEdges(),
                 new StabilityAdvances(),
                 new P11Bounded(),
                 new P12Intact(),

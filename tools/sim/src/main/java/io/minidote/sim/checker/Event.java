@@ -104,6 +104,14 @@ public sealed interface Event {
         }
     }
 
+    /// An edge was forgotten some greetings ago, while only the hubs and its site were running.
+    ///
+    /// @param hubs their present views
+    record ForgottenWithoutDistantEdges(ReplicaId edge, List<Outcome> hubs) implements Event {}
+
+    /// An edge has stored the earliest time of its next start.
+    record TimeFloorStored(ReplicaId at, Instant floor) implements Event {}
+
     /// A transaction was written to a log, and may yet be lost.
     record Appended(ReplicaId at, Tagged<Transaction> tagged) implements Event {}
 
@@ -135,6 +143,9 @@ public sealed interface Event {
 
     /// A message leaves for another site, in a run without faults.
     record Crossed(String fromSite, String toSite, Envelope envelope) implements Event {}
+
+    /// A new node is an edge.
+    record EdgeAdded(String node) implements Event {}
 
     /// A message leaves between an edge and a node outside its site, with or without a connection.
     record SentBeyondSite(String edge, Envelope envelope) implements Event {}

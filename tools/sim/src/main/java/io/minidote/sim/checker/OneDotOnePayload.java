@@ -1,5 +1,9 @@
 package io.minidote.sim.checker;
 
+import io.minidote.clock.ReplicaId;
+import java.util.List;
+import java.util.HashSet;
+import java.util.Set;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
@@ -9,10 +13,16 @@ import java.util.Map;
 /// One dot never has two payloads, over all logs and all messages of a run.
 ///
 /// Updates that a crash took from a log before any other replica could have seen them do not count:
-/// their dots are issued again.
+/// their dots are issued again. An edge keeps its id after every crash, so it must not even report an
+/// own event before that is synced.
 final class OneDotOnePayload extends Checker {
 
     private final Map<Dot, Frame> frames = new HashMap<>();
+
+    private final Set<String> edges = new HashSet<>();
+
+    /// The number of own events that each edge has synced.
+    private final Map<ReplicaId, Long> synced = new HashMap<>();
 
     OneDotOnePayload() {
         super("one dot, one payload");
@@ -21,14 +31,49 @@ final class OneDotOnePayload extends Checker {
     @Override
     public void on(Event event) {
         switch (event) {
-            case Event.Persisted(_, var frame) -> look(frame);
-            case Event.Sent(_, var envelope) -> {
+            case Event.EdgeAdded(var node) -> edges.add(node);
+            case Event.Started(var at, _, var recovered, _) -> synced.put(at, recovered.get(at));
+            case Event.Adopted(var at, var clock) -> synced.merge(at, clock.get(at), Math::max);
+            case Event.Persisted(var at, var frame) -> {
+                if (frame.first().replica().equals(at)) {
+                    synced.merge(at, frame.last(), Math::max);
+                }
+                look(frame);
+            }
+            case Event.Sent(var at, var envelope) -> {
+                if (edges.contains(at.name())) {
+                    requireSynced(at, envelope.message());
+                }
                 if (envelope.message() instanceof PeerMessage.Updates(_, var sent, _, _)) {
                     sent.forEach(this::look);
                 }
             }
             default -> {}
         }
+    }
+
+    private void requireSynced(ReplicaId edge, PeerMessage message) {
+        var named =
+                switch (message) {
+                    case PeerMessage.Updates updates -> last(edge, updates.frames());
+                    case PeerMessage.Brief brief -> last(edge, brief.frames());
+                    case PeerMessage.Hello hello -> hello.clock().get(edge);
+                    case PeerMessage.Delivered report -> report.clock().get(edge);
+                    case PeerMessage.Contacts contacts -> contacts.clock().get(edge);
+                    default -> 0;
+                };
+        require(
+                named <= synced.getOrDefault(edge, 0L),
+                "the edge %s has synced %s own events, and sends %s",
+                edge,
+                synced.get(edge),
+                message);
+    }
+
+    private static long last(ReplicaId origin, List<Frame> frames) {
+        return frames.isEmpty() || !frames.getLast().first().replica().equals(origin)
+                ? 0
+                : frames.getLast().last();
     }
 
     private void look(Frame frame) {

@@ -20,6 +20,9 @@ import java.util.Set;
 /// Looked at: requests for nothing a replica lacks are answered within [#PATIENCE_MICROS], and not
 /// with an excuse; others, and those that wait for something to come, soon after their deadline.
 /// Counted are answers while cut off. The time of a write counts from the end of a move's hold.
+///
+/// An edge that has served keeps its id and its data until it hears a hub, unless it was forgotten.
+/// Only a hub could admit its successor.
 public final class P8Available extends Checker {
 
     /// The client whose nodes have an eviction policy, and so always have memory.
@@ -86,6 +89,11 @@ public final class P8Available extends Checker {
     private final Set<ReplicaId> onlyMembers = new HashSet<>();
     private final Set<ReplicaId> holding = new HashSet<>();
 
+    private final Set<String> edges = new HashSet<>();
+
+    /// The edges that have received no message of a hub since their latest start.
+    private final Set<ReplicaId> offline = new HashSet<>();
+
     P8Available() {
         super("P8 available");
     }
@@ -94,7 +102,7 @@ public final class P8Available extends Checker {
     public void on(Event event) {
         if (event instanceof Event.Published(var at, var view) && view.membership().contains(at)) {
             members.add(at);
-            if (view.membership().remaining().size() > 1) {
+            if (view.membership().isEdge(at) || view.membership().hubs().size() > 1) {
                 onlyMembers.remove(at);
             } else {
                 onlyMembers.add(at);
@@ -149,6 +157,18 @@ public final class P8Available extends Checker {
                 checked.remove(at);
             }
             case Event.RolledBack(var at) -> gone(at);
+            case Event.EdgeAdded(var node) -> edges.add(node);
+            case Event.Started(var at, var before, _, _) when edges.contains(at.name()) -> {
+                if (!at.equals(before)) {
+                    ended(before);
+                }
+                offline.add(at);
+            }
+            case Event.SetAside(var at, _) -> ended(at);
+            case Event.Lost(var at, _) -> offline.remove(at);
+            case Event.Received(var at, var envelope, _)
+                    when !edges.contains(envelope.from().name()) ->
+                    offline.remove(at);
             case Event.Stopped(var at) -> {
                 drains.remove(at);
                 serving.remove(at);
@@ -224,6 +244,12 @@ public final class P8Available extends Checker {
     private boolean isEarly(ReplicaId at, Event.Request request) {
         return request.micros() - started.getOrDefault(at, request.micros())
                 < (CATCH_UP.toMillis() * 1_000 + checkMicros.getOrDefault(at, 0L)) * 11 / 10;
+    }
+
+    private void ended(ReplicaId replica) {
+        if (edges.contains(replica.name()) && complete.containsKey(replica)) {
+            check(!offline.contains(replica), "the edge %s has ended without a link to a hub", replica);
+        }
     }
 
     /// The forgetting of it has begun.

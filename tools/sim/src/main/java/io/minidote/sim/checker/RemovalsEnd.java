@@ -21,12 +21,16 @@ import java.util.TreeMap;
 ///
 /// A member that has reported on a replica must stay within the cut. It is excused only if it knows
 /// a member that the retiring one did not know: the state of such a member raises the cut.
+///
+/// The removal of an edge waits for no edge of another site. These stay within the cut although
+/// they have not reported.
 final class RemovalsEnd extends Checker {
 
     private static final int VISITS = 2;
 
     /// @param known the members of the retiring replica, at the time at which it retired `of`
-    private record Cut(ReplicaId of, long at, Membership known) {}
+    /// @param excused the members that have joined after the first reports on `of`
+    private record Cut(ReplicaId of, long at, Membership known, List<ReplicaId> excused) {}
 
     /// For each open removal, the visits of the members that remained at its begin.
     private final Map<ReplicaId, Map<ReplicaId, Integer>> visits = new TreeMap<>();
@@ -50,6 +54,14 @@ final class RemovalsEnd extends Checker {
                             && !tagged.first().replica().equals(at) ->
                     reported.computeIfAbsent(tagged.first().replica(), _ -> new HashSet<>())
                             .addAll(upTo.keySet());
+            case Event.ForgottenWithoutDistantEdges(var edge, var hubs) ->
+                    hubs.forEach(hub ->
+                            check(
+                                    hub.view().membership().retired().containsKey(edge),
+                                    "%s is not retired at %s, although all hubs and its site are running; the reports are %s",
+                                    edge,
+                                    hub.at(),
+                                    hub.view().membership().leaving()));
             case Event.Published(var at, var view) -> published(at, view);
             case Event.Stopped(var at) -> views.remove(at);
             case Event.Lost(var at, _) -> reported.remove(at);
@@ -97,7 +109,11 @@ final class RemovalsEnd extends Checker {
                     .forEach((replica, retirement) -> {
                         if (retirement.by().replica().equals(at)
                                 && !before.membership().retired().containsKey(replica)) {
-                            var cut = new Cut(replica, retirement.at(), membership);
+                            var excused =
+                                    membership.members().stream()
+                                            .filter(it -> before.membership().excused(it).contains(replica))
+                                            .toList();
+                            var cut = new Cut(replica, retirement.at(), membership, excused);
                             cuts.add(cut);
                             views.forEach((member, its) -> requireWithin(cut, member, its));
                         }
@@ -111,7 +127,8 @@ final class RemovalsEnd extends Checker {
         if (count > cut.at()
                 && cut.known().remains(member)
                 && view.membership().remains(member)
-                && reported.getOrDefault(member, Set.of()).contains(cut.of())) {
+                && (reported.getOrDefault(member, Set.of()).contains(cut.of())
+                        || view.membership().isEdge(member) && cut.known().isOrWasEdge(cut.of()) && !cut.excused().contains(member))) {
             require(
                     view.membership().members().stream()
                             .anyMatch(other ->
