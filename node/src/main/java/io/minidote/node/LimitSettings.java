@@ -62,7 +62,7 @@ interface LimitSettings {
             Setting.positive(
                     "limit.transfers",
                     ExchangeLimits.DEFAULT.transfers(),
-                    "maximum state transfers from this node at the same time");
+                    "maximum state transfers from this node at the same time, to hubs and to edges each");
 
     Setting<Long> LIMIT_INBOX =
             new Setting<>(

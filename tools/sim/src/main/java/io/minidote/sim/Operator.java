@@ -323,8 +323,7 @@ final class Operator {
         }
     }
 
-    void forget(
-            SimulatedNode asked, ReplicaId replica, boolean force, boolean diskDestroyed) {
+    void forget(SimulatedNode asked, ReplicaId replica, boolean force, boolean diskDestroyed) {
         forgetting++;
         run.groups.forcedRemovals += force ? 1 : 0;
         asked.ask(

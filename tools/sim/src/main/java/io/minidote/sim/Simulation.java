@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import java.util.stream.Stream;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
@@ -20,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /// A cluster in one thread, from one seed.
 ///

@@ -104,10 +104,10 @@ public final class SentinelClients {
                     String.join(
                             " ",
                             name,
-                            Role.host(old),
-                            Role.port(old),
-                            Role.host(master),
-                            Role.port(master));
+                            ReplicationRole.host(old),
+                            ReplicationRole.port(old),
+                            ReplicationRole.host(master),
+                            ReplicationRole.port(master));
             door.subscriptions().announce(new Announcement(SWITCH, Bytes.of(text)));
         }
     }

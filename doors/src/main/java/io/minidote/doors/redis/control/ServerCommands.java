@@ -106,7 +106,7 @@ public final class ServerCommands {
                             "role",
                             "Returns master and the number of this replica's updates; slave if it "
                                     + "refuses writes and another member takes them.",
-                            (connection, _) -> Role.answer(connection.door()),
+                            (connection, _) -> ReplicationRole.answer(connection.door()),
                             Fact.categories("admin")),
                     SERVER.talk(
                             "monitor",

@@ -222,7 +222,7 @@ final class ServerInfo {
                     door.commands().all().forEach(command -> putLatency(lines, command, door));
             case "cluster" -> lines.put("cluster_enabled", door.options().cluster() ? "1" : "0");
             case "replication" -> {
-                Role.describe(door, lines::put);
+                ReplicationRole.describe(door, lines::put);
                 FollowerCommands.describe(door, lines::put);
             }
             case "keyspace" -> {

@@ -36,8 +36,8 @@ final class ShownSettings {
         Tunable.ALL.forEach(tunable -> all.put(tunable.name(), tunable.get().apply(door)));
         all.put("tcp-keepalive", Integer.toString(Transport.KEEP_ALIVE_SECONDS));
         all.put("save", "");
-        all.put("replicaof", Role.replicaOf(door));
-        all.put("slaveof", Role.replicaOf(door));
+        all.put("replicaof", ReplicationRole.replicaOf(door));
+        all.put("slaveof", ReplicationRole.replicaOf(door));
         all.put("appendonly", "yes");
         all.put("appendfsync", SYNC.getOrDefault(all.getOrDefault("log.sync", ""), "always"));
         all.put("cluster-enabled", door.options().cluster() ? "yes" : "no");

@@ -172,7 +172,9 @@ public final class Topology {
     // --- where this replica is
 
     private static List<Answer> hostAndPort(String address) {
-        return List.of(Answer.bulk(Role.host(address)), Answer.bulk(Role.port(address)));
+        return List.of(
+                Answer.bulk(ReplicationRole.host(address)),
+                Answer.bulk(ReplicationRole.port(address)));
     }
 
     private static Optional<String> masterAddress(Connection connection) {

@@ -86,7 +86,11 @@ final class HubsIgnoreEdges extends Checker {
     }
 
     private void namesNoEdge(ReplicaId at, String obstacle) {
-        check(edges.stream().noneMatch(obstacle::contains), "%s waits for an edge: %s", at, obstacle);
+        check(
+                edges.stream().noneMatch(obstacle::contains),
+                "%s waits for an edge: %s",
+                at,
+                obstacle);
     }
 
     /// An edge may forget itself, and the earlier replicas of its node.

@@ -1,20 +1,20 @@
 package io.minidote.sim.checker;
 
-import io.minidote.clock.ReplicaId;
-import java.util.List;
-import java.util.HashSet;
-import java.util.Set;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// One dot never has two payloads, over all logs and all messages of a run.
 ///
 /// Updates that a crash took from a log before any other replica could have seen them do not count:
-/// their dots are issued again. An edge keeps its id after every crash, so it must not even report an
-/// own event before that is synced.
+/// their dots are issued again. An edge keeps its id after every crash, so it must not even report
+/// an own event before that is synced.
 final class OneDotOnePayload extends Checker {
 
     private final Map<Dot, Frame> frames = new HashMap<>();

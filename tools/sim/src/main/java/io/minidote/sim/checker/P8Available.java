@@ -248,7 +248,10 @@ public final class P8Available extends Checker {
 
     private void ended(ReplicaId replica) {
         if (edges.contains(replica.name()) && complete.containsKey(replica)) {
-            check(!offline.contains(replica), "the edge %s has ended without a link to a hub", replica);
+            check(
+                    !offline.contains(replica),
+                    "the edge %s has ended without a link to a hub",
+                    replica);
         }
     }
 

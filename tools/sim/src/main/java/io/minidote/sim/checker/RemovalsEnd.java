@@ -111,7 +111,10 @@ final class RemovalsEnd extends Checker {
                                 && !before.membership().retired().containsKey(replica)) {
                             var excused =
                                     membership.members().stream()
-                                            .filter(it -> before.membership().excused(it).contains(replica))
+                                            .filter(it ->
+                                                    before.membership()
+                                                            .excused(it)
+                                                            .contains(replica))
                                             .toList();
                             var cut = new Cut(replica, retirement.at(), membership, excused);
                             cuts.add(cut);
@@ -128,7 +131,9 @@ final class RemovalsEnd extends Checker {
                 && cut.known().remains(member)
                 && view.membership().remains(member)
                 && (reported.getOrDefault(member, Set.of()).contains(cut.of())
-                        || view.membership().isEdge(member) && cut.known().isOrWasEdge(cut.of()) && !cut.excused().contains(member))) {
+                        || view.membership().isEdge(member)
+                                && cut.known().isOrWasEdge(cut.of())
+                                && !cut.excused().contains(member))) {
             require(
                     view.membership().members().stream()
                             .anyMatch(other ->

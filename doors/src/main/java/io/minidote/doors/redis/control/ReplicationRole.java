@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /// The role in ROLE and INFO, by which a Sentinel client checks the server that it was sent to.
-final class Role {
-    private Role() {}
+final class ReplicationRole {
+    private ReplicationRole() {}
 
     /// The member whose replica this node claims to be, because it refuses writes. For cluster
     /// clients each node is a master.
