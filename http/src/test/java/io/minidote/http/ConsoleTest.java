@@ -136,6 +136,37 @@ class ConsoleTest {
     }
 
     @Test
+    void anEdgeIsShownUnderItsUplinkAndTakenOffline() throws IOException {
+        var both = Minidote.inMemory(List.of("hub"), List.of("shop"), Configuration.defaults());
+        var ports = freePorts(2);
+        var consoles = ports.stream().map(port -> "http://localhost:" + port).toList();
+        try (var hub = both.getFirst();
+                var edge = both.getLast();
+                var _ =
+                        HttpDoor.open(
+                                HttpDoorOptions.at(ports.get(0)).withConsoles(consoles),
+                                hub.node());
+                var _ =
+                        HttpDoor.open(
+                                HttpDoorOptions.at(ports.get(1)).withConsoles(consoles),
+                                edge.node())) {
+            browser.open(URI.create(consoles.getFirst()));
+            browser.awaitTexts(".edges h3, .edges b", "Through hub", "shop");
+            browser.click("[aria-label='Take offline: shop']");
+            browser.awaitTexts(".edges h3, .edges b", "Offline", "shop");
+            edge.counter("shop", "sales").increment(1);
+            browser.awaitPart(".edges li", "1 unsent");
+            browser.awaitTexts(".advice p", "All hubs are connected and up to date.");
+            browser.open(URI.create(consoles.getLast()));
+            browser.awaitPart(".advice", "shop is offline");
+            browser.click("[aria-label='Bring online: shop']");
+            browser.awaitTexts(".advice p", "This edge is online, through hub.");
+            Awaitility.await().until(() -> hub.counter("shop", "sales").value() == 1);
+            show("/");
+        }
+    }
+
+    @Test
     void allShardsAreShown() throws IOException {
         var shards =
                 List.of(

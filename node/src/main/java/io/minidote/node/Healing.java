@@ -69,10 +69,10 @@ final class Healing {
     private void note(Status status, Duration passed) {
         var hubs = status.membership().hubs().stream().map(ReplicaId::name).toList();
         var together = behind.stream().filter(peer -> isTogether(peer, status, passed)).toList();
-        together.forEach(behind::remove);
+        behind.removeIf(together::contains);
         // An edge talks to one hub only.
         if (node.configuration().isEdge() && together.stream().anyMatch(hubs::contains)) {
-            hubs.forEach(behind::remove);
+            behind.removeIf(hubs::contains);
         }
     }
 

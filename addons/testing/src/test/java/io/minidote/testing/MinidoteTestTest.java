@@ -1,6 +1,8 @@
 package io.minidote.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.api.Minidote;
 import java.util.List;
@@ -27,6 +29,16 @@ class MinidoteTestTest {
     void eachTestBeginsWithNothing(List<Minidote> cluster) {
         assertThat(cluster).hasSize(2);
         assertThat(cluster.getFirst().counter("shop", "visits").value()).isZero();
+    }
+
+    @Test
+    @MinidoteTest(replicas = "centre", edges = "till")
+    void edgesFollowTheOtherReplicas(Minidote centre, Minidote till) {
+        var session = till.session();
+        session.counter("shop", "sales").increment(1);
+        assertThat(centre.session(session.clock()).counter("shop", "sales").value()).isEqualTo(1);
+        assertThatCode(till::edgeState).doesNotThrowAnyException();
+        assertThatThrownBy(centre::edgeState).hasMessageContaining("this node is a hub");
     }
 
     @Test
