@@ -41,6 +41,7 @@ final class Pages {
                     script("replicas"),
                     script("shards"),
                     script("sites"),
+                    script("edges"),
                     script("data"),
                     script("editors"),
                     script("documents"),

@@ -45,7 +45,9 @@ final class MemoryCluster {
                                     .with(Setting.PEER_HOST, address.host())
                                     .with(Setting.PEER_PORT, address.port());
                 }
-                opened.add(Minidote.over(Node.inMemory(own, network)));
+                opened.add(
+                        Minidote.over(
+                                Node.inMemory(edges.isEmpty() ? own : own.joinable(), network)));
                 if (opened.size() == 1) {
                     opened.getFirst().node().found(); // no other replica has data
                 }

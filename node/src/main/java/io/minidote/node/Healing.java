@@ -8,6 +8,7 @@ import io.minidote.replica.Status;
 import io.minidote.runtime.Readable;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -67,13 +68,17 @@ final class Healing {
     }
 
     private void note(Status status, Duration passed) {
-        var hubs = status.membership().hubs().stream().map(ReplicaId::name).toList();
+        var hubs = names(status.membership().hubs());
         var together = behind.stream().filter(peer -> isTogether(peer, status, passed)).toList();
         behind.removeIf(together::contains);
-        // An edge talks to one hub only.
+        // An edge talks to one hub only, and to its site.
         if (node.configuration().isEdge() && together.stream().anyMatch(hubs::contains)) {
-            behind.removeIf(hubs::contains);
+            behind.retainAll(names(status.membership().siteOf(status.self())));
         }
+    }
+
+    private static List<String> names(Collection<ReplicaId> replicas) {
+        return replicas.stream().map(ReplicaId::name).toList();
     }
 
     private boolean isTogether(String name, Status status, Duration passed) {

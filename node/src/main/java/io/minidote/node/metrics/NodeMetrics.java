@@ -273,6 +273,9 @@ public final class NodeMetrics {
                         .ifPresent(ago -> heard.put(member.replica().name(), seconds(ago)));
             }
         }
+        if (node.uplink().isPresent()) {
+            unconfirmed.keySet().removeIf(node::isExcused); // an edge gets no reports of them
+        }
         metrics.gauge(
                 "minidote_member_unconfirmed_updates",
                 "Updates that a member has not confirmed; their metadata stays in memory until then.",

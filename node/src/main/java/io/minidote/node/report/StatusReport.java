@@ -166,9 +166,11 @@ public record StatusReport(
         return values;
     }
 
-    /// The members that stability waits for, the furthest behind first.
+    /// The members that stability waits for, the furthest behind first. An edge can't tell: it has
+    /// the stable clock of its uplink, and no reports of distant members.
     List<Member> waitedFor() {
         return replica.members().stream()
+                .filter(_ -> uplink.isEmpty())
                 .filter(member -> member.behind() > 0)
                 .sorted(Comparator.comparingLong(Member::behind).reversed())
                 .toList();
