@@ -66,7 +66,7 @@ final class OneDotOnePayload extends Checker {
                 named <= synced.getOrDefault(edge, 0L),
                 "the edge %s has synced %s own events, and sends %s",
                 edge,
-                synced.get(edge),
+                synced.getOrDefault(edge, 0L),
                 message);
     }
 
