@@ -20,7 +20,7 @@ import java.util.TreeSet;
 /// know that it was the last.
 final class OneMemberStays extends Checker {
 
-    /// The replicas that were admitted, and have not given up their data by a leave.
+    /// The hubs that were admitted, and have not given up their data by a leave.
     private final Set<ReplicaId> keepers = new TreeSet<>();
 
     /// The members in the latest view of each replica. Those of a quiet cluster are all keepers.
@@ -77,7 +77,7 @@ final class OneMemberStays extends Checker {
             }
             case Event.Answered(var at, var request, var response, var view)
                     when request.kind() == Event.Kind.LEAVE ->
-                    answered(at, response, view.membership().remaining());
+                    answered(at, response, view.membership().hubs());
             case Event.SetAside(var at, _) when announced.contains(at) -> givesUp(at);
             default -> {}
         }
@@ -87,7 +87,8 @@ final class OneMemberStays extends Checker {
         var by = dot.replica();
         if (transaction instanceof Transaction.Founded) {
             keepers.add(by);
-        } else if (transaction instanceof Transaction.Joined(var joiner, _, _)
+        } else if (transaction instanceof Transaction.Joined(var joiner, _, var role)
+                && !role.isEdge()
                 && !announced.contains(joiner)) {
             keepers.add(joiner);
         } else if (transaction.equals(new Transaction.Forgotten(by))) {

@@ -71,7 +71,8 @@ final class P11Bounded extends Checker {
                 measured.settings().openTransactions());
         within(at, "dedup.window.count", status.remembered(), measured.settings().dedup().count());
         within(at, "limit.watches", status.watches(), measured.settings().watches().watches());
-        within(at, "limit.transfers", measured.transfers(), limits.transfers());
+        var roles = status.membership().hasEdges() ? 2 : 1; // each has the limit
+        within(at, "limit.transfers", measured.transfers(), (long) roles * limits.transfers());
         for (var peer : status.peers()) {
             within(
                     at,

@@ -88,33 +88,12 @@ public final class Measurement {
         }
     }
 
-    private final class Node implements StateFiles.Host {
-        final StateFiles transfers;
-        final ReplicaId self;
-        final Settings settings;
+    private final class Node extends BareNode {
         final int site;
-        Replica replica;
-
-        /// Its disk.
-        SavedState snapshot = SavedState.NOTHING;
-
-        final List<Frame> sinceSnapshot = new ArrayList<>();
 
         /// The bytes that it has sent beside updates.
         long overhead;
 
-        /// Its log by origin and first counter.
-        final Map<ReplicaId, TreeMap<Long, Frame>> log = new HashMap<>();
-
-        final List<Input> inbox = new ArrayList<>();
-        long appended;
-
-        /// The clock of the state that it has received from another node instead of through the
-        /// log.
-        VectorClock adopted = VectorClock.EMPTY;
-
-        boolean scheduled;
-        View published = View.EMPTY;
         Head head = Head.START;
 
         /// The transactions of this replica that have not been sent, with the bytes of their
@@ -122,126 +101,42 @@ public final class Measurement {
         final TreeMap<Long, Integer> unsent = new TreeMap<>();
 
         Node(String name, List<String> others) {
-            self = new ReplicaId(name, chance.seed());
+            super(new ReplicaId(name, chance.seed()), Settings.of(others, chance.seed() | 1));
             site = nodes.size() % Math.max(1, load.sites());
-            settings = Settings.of(others, chance.seed() | 1);
-            replica = recover(settings);
-            try {
-                transfers =
-                        new StateFiles(
-                                Snapshots.open(new SimulatedDisk(0)),
-                                self,
-                                StateChunk.USUAL_BYTES,
-                                this);
-            } catch (IOException failed) {
-                throw new UncheckedIOException(failed);
-            }
+            begin();
             tick();
         }
 
-        private Replica recover(Settings ofRun) {
-            var recovered = new Replica(self, ofRun, snapshot);
-            sinceSnapshot.forEach(recovered::replay);
-            inbox.clear();
-            inbox.add(new Input.Tick(BEGINNING.plusNanos(agenda.micros() * 1_000)));
+        private void begin() {
+            tell(new Input.Tick(BEGINNING.plusNanos(agenda.micros() * 1_000)));
             if (load.sites() > 0) {
-                inbox.add(new Input.RequireCopies(new CopyRule("site" + site, 1, 1, PATIENCE)));
+                tell(new Input.RequireCopies(new CopyRule("site" + site, 1, 1, PATIENCE)));
             }
-            return recovered;
         }
 
-        /// Loses everything that is not on disk.
         void restart() {
-            replica = recover(Settings.of(settings.peers(), chance.seed() | 1));
-        }
-
-        @Override
-        public void run(StateFiles.Lane lane, Runnable work) {
-            work.run();
-        }
-
-        @Override
-        public void tell(Input input) {
-            take(input);
-        }
-
-        @Override
-        public View published() {
-            return published;
+            recover(Settings.of(settings.peers(), chance.seed() | 1));
+            begin();
         }
 
         private void tick() {
-            take(new Input.Tick(BEGINNING.plusNanos(agenda.micros() * 1_000)));
+            tell(new Input.Tick(BEGINNING.plusNanos(agenda.micros() * 1_000)));
             agenda.in(TICK_MICROS, this::tick);
         }
 
-        void take(Input input) {
-            inbox.add(input);
-            if (!scheduled) {
-                scheduled = true;
-                agenda.in(load.sites() > 0 ? TICK_MICROS : BATCH_MICROS, this::step);
-            }
+        @Override
+        void schedule() {
+            agenda.in(load.sites() > 0 ? TICK_MICROS : BATCH_MICROS, this::step);
         }
 
-        private void step() {
-            scheduled = false;
-            var inputs = new ArrayList<Input>();
-            inputs.add(new Input.Room(Long.MAX_VALUE / 2));
-            inputs.addAll(inbox);
-            inbox.clear();
-            var before = appended;
-            replica.step(inputs).forEach(this::carryOut);
-            if (appended > before) {
-                replica.step(List.of(new Input.Persisted(appended))).forEach(this::carryOut);
-            }
+        @Override
+        void send(String to, Envelope envelope) {
+            Measurement.this.send(to, envelope);
         }
 
-        private void carryOut(Action action) {
-            switch (action) {
-                case Action.Append(var frame) -> append(frame);
-                case Action.Publish(var view) -> published = view;
-                case Action.Send(var peer, var envelope) -> send(peer, envelope);
-                case Action.Fetch(var fetch) ->
-                        take(
-                                new Input.Fetched(
-                                        fetch, read(fetch), adopted.get(fetch.origin()) + 1));
-                case Action.OfTransfer work -> transfers.perform(work);
-                case Action.Adopt(var saved) -> {
-                    adopted = saved.view().clock();
-                    snapshot = saved;
-                    sinceSnapshot.clear();
-                    appended = saved.appends();
-                    take(new Input.Persisted(appended));
-                }
-                case Action.Draft(var slice, _, _) -> take(new Input.Drafted(slice));
-                case Action.KeepLog _,
-                        Action.StoreReports _,
-                        Action.StoreTimeFloor _,
-                        Action.DropDraft _,
-                        Action.MarkTime _,
-                        Action.KeepState _,
-                        Action.ToGroup _,
-                        Action.Hash _,
-                        Action.Reply _,
-                        Action.Note _ -> {}
-                case Action.Save _,
-                        Action.OfFailover _,
-                        Action.Tell _,
-                        Action.Announce _,
-                        Action.Notify _,
-                        Action.MergeInPlace _,
-                        Action.Renew _,
-                        Action.StartOver _ ->
-                        Invariant.check(false, "nothing of the kind is asked for here: %s", action);
-            }
-        }
-
-        private void append(Frame frame) {
-            var origin = frame.first().replica();
-            log.computeIfAbsent(origin, _ -> new TreeMap<>()).put(frame.first().counter(), frame);
-            appended++;
-            sinceSnapshot.add(frame);
-            if (origin.equals(self)) {
+        @Override
+        void appended(Frame frame) {
+            if (frame.first().replica().equals(self)) {
                 var tagged = decode(frame, head);
                 if (counting && head.counter() > 0) {
                     count(tagged, head.after());
@@ -269,24 +164,8 @@ public final class Measurement {
             }
         }
 
-        private List<Frame> read(AntiEntropy.Fetch fetch) {
-            var frames = new ArrayList<Frame>();
-            var bytes = 0;
-            for (var frame :
-                    log.getOrDefault(fetch.origin(), new TreeMap<>())
-                            .tailMap(fetch.from(), true)
-                            .values()) {
-                if (bytes > fetch.bytes()) {
-                    break;
-                }
-                frames.add(frame);
-                bytes += frame.bytes().length();
-            }
-            return frames;
-        }
-
         void update() {
-            take(
+            tell(
                     new Input.Update(
                             Nobody.NOBODY,
                             VectorClock.EMPTY,
@@ -479,7 +358,7 @@ public final class Measurement {
         if (!isCut.test(from, node)) {
             agenda.in(
                     from.site == node.site ? DELAY_MICROS : SITE_DELAY_MICROS,
-                    () -> node.take(new Input.Received(envelope)));
+                    () -> node.tell(new Input.Received(envelope)));
         }
     }
 
