@@ -44,6 +44,9 @@ public final class ReportChannel {
     /// Whether the peer has sent a greeting with changes since the latest confirmation.
     private boolean owesConfirmation;
 
+    /// The number of its greetings since then. After [#BASES] it would lose its base.
+    private int unconfirmed;
+
     /// @param random keeps the numbers apart from those of earlier channels
     public ReportChannel(ReplicaId peer, int random) {
         this.peer = peer;
@@ -69,6 +72,7 @@ public final class ReportChannel {
         var confirmed = sent.get(base);
         return confirmed != null
                 && !owesConfirmation
+                && unconfirmed < BASES / 2
                 && confirmed.state().equals(state)
                 && confirmed.routing().equals(routing)
                 && lastSent.state().equals(state);
@@ -95,6 +99,7 @@ public final class ReportChannel {
                         content.state().changesSince(before.state()));
         lastSent = content;
         owesConfirmation = !confirms;
+        unconfirmed = 0;
         if (greeting.isPresent()) {
             keep(sent, number, content, BASES);
         }
@@ -110,6 +115,7 @@ public final class ReportChannel {
         if (isNew) {
             base = report.confirmed();
         }
+        unconfirmed += report.greeting().isPresent() ? 1 : 0;
         owesConfirmation |= report.greeting().isPresent() && !report.isIdle();
         var before = report.base() == 0 ? Content.NONE : received.get(report.base());
         if (before == null

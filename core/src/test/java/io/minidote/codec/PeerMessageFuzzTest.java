@@ -104,6 +104,7 @@ class PeerMessageFuzzTest extends FuzzTarget {
         seeds.put("clock-with-a-name-of-64-letters", bytes(joins("x".repeat(64))));
         seeds.put("count-of-4-billion-frames", countOfBillions());
         RouteCodecTest.GOLDEN.forEach(it -> seeds.put(it.name(), bytes(it.message())));
+        RouteCodecTest.OF_EDGES.forEach(it -> seeds.put(it.name(), bytes(it.message())));
         return seeds;
     }
 

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RouteCodecTest {
@@ -94,9 +95,44 @@ class RouteCodecTest {
                             new PeerMessage.Sites(new TreeMap<>(Map.of(A, "x"))),
                             "5f 0101 0178"));
 
+    /// Format level 7.
+    static final List<Sample> OF_EDGES =
+            List.of(
+                    new Sample(
+                            "report-with-stable-clock",
+                            new PeerMessage.Report(
+                                    9,
+                                    7,
+                                    5,
+                                    new HybridTime(3),
+                                    Optional.empty(),
+                                    Optional.empty(),
+                                    new ReportState(CLOCK, CLOCK, ONLY_A, Optional.empty(), FLOOR)
+                                            .changesSince(
+                                                    new ReportState(
+                                                            CLOCK,
+                                                            CLOCK,
+                                                            ONLY_A,
+                                                            Optional.empty()))),
+                            "5b 00000009 02 00000005 03 00 00 15 0000 00 00 00 0100"
+                                    + NAMED
+                                    + "aa02 00"),
+                    new Sample(
+                            "edge-reports",
+                            new PeerMessage.EdgeReports(
+                                    true,
+                                    6,
+                                    new TreeMap<>(
+                                            Map.of(
+                                                    A,
+                                                    new Stability.Report(
+                                                            CLOCK, FLOOR, new HybridTime(3))))),
+                            "7d 01 06 0101 010001ac02 00 00 010002 03"),
+                    new Sample("has-edge-reports", new PeerMessage.HasEdgeReports(6), "7e 06"));
+
     @Test
     void goldenBytes() {
-        for (var sample : GOLDEN) {
+        for (var sample : Stream.concat(GOLDEN.stream(), OF_EDGES.stream()).toList()) {
             var envelope = new Envelope(A, 0xC1, sample.message());
             var bytes = PeerCodec.write(envelope);
             assertThat(HexFormat.of().formatHex(bytes.toArray()))

@@ -150,7 +150,7 @@ final class NodeRuntime implements AutoCloseable {
                         .name(RuntimeOptions.thread(storage.replica().name(), "readiness"))
                         .start(readiness::watch);
         var _ = loop.ended().whenComplete((_, _) -> watching.interrupt());
-        subscribers.begin(storage.replica().name());
+        subscribers.begin(storage.replica().name(), this::isUplink);
     }
 
     /// Reissues updates that only a forgotten replica had, as long as the node runs.
@@ -169,6 +169,11 @@ final class NodeRuntime implements AutoCloseable {
 
     OperationLog log() {
         return loop.log();
+    }
+
+    private boolean isUplink(String peer) {
+        var edges = view().membership().edges().keySet();
+        return configuration.isEdge() != edges.stream().anyMatch(it -> it.name().equals(peer));
     }
 
     View view() {

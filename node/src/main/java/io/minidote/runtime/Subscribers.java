@@ -15,6 +15,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 
 /// The number of subscribers at the other nodes by topic, so that each node can count those of all.
 ///
@@ -22,6 +23,8 @@ import java.util.function.ObjIntConsumer;
 /// peer that has missed a change notices that by the version, and requests all counts. Only the
 /// counts of connected peers are used. They are not stored and don't pass the loop, so PUBLISH can
 /// read them on any thread.
+///
+/// Between an edge and its hub, the version follows only a change, and then every ten minutes.
 public final class Subscribers implements AutoCloseable {
 
     /// Maximum bytes for the topics of one node. Subscribers of further topics are counted at that
@@ -33,6 +36,12 @@ public final class Subscribers implements AutoCloseable {
 
     private static final Duration SOON = Duration.ofMillis(5);
     private static final Duration AGAIN = Duration.ofSeconds(1);
+
+    /// On an uplink, the version is sent in the first rounds after a change, and then in one of
+    /// many.
+    private static final int FIRST_ROUNDS = 2;
+
+    private static final int ONE_OF = 600;
 
     /// The counts of one node, with their version.
     private static final class Counts {
@@ -68,6 +77,11 @@ public final class Subscribers implements AutoCloseable {
 
     // Guarded by this.
     private boolean hasBegun;
+    private Predicate<String> isUplink = _ -> false;
+
+    /// The number of rounds since the latest change of the own counts.
+    private long rounds;
+
     private final Counts own = new Counts();
     private final SortedSet<Topic> changed = new TreeSet<>();
     private final Map<String, Counts> peers = new TreeMap<>();
@@ -83,7 +97,9 @@ public final class Subscribers implements AutoCloseable {
     /// Begins to send reports to the peers.
     ///
     /// @param node the name of this node, for the name of the thread
-    public synchronized void begin(String node) {
+    /// @param isUplink whether the link to the peer of a name joins an edge and a hub
+    public synchronized void begin(String node, Predicate<String> isUplink) {
+        this.isUplink = isUplink;
         hasBegun = true;
         later.setThreadFactory(
                 Thread.ofPlatform()
@@ -127,14 +143,19 @@ public final class Subscribers implements AutoCloseable {
         changed.forEach(topic -> counts.put(topic, own.clients.getOrDefault(topic, 0)));
         changed.clear();
         own.version++;
+        rounds = 0;
         tell(new PeerMessage.Subscribers(own.process, own.version - 1, own.version, counts));
     }
 
-    private synchronized void tellVersion() {
+    synchronized void tellVersion() {
         if (own.version > 0) {
-            tell(
+            var version =
                     new PeerMessage.Subscribers(
-                            own.process, own.version, own.version, new TreeMap<>()));
+                            own.process, own.version, own.version, new TreeMap<>());
+            var isForAll = ++rounds <= FIRST_ROUNDS || rounds % ONE_OF == 0;
+            peers.keySet().stream()
+                    .filter(peer -> isForAll || !isUplink.test(peer))
+                    .forEach(peer -> send.accept(peer, version));
         }
     }
 

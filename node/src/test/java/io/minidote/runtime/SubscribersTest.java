@@ -32,8 +32,8 @@ class SubscribersTest {
 
         Pair() {
             a.listen((topic, by) -> atA.merge(topic, by, Integer::sum));
-            a.begin("a");
-            b.begin("b");
+            a.begin("a", _ -> false);
+            b.begin("b", _ -> false);
             a.connected("b");
             b.connected("a");
         }
@@ -65,6 +65,22 @@ class SubscribersTest {
             b.close();
             network.close();
         }
+    }
+
+    @Test
+    void anUplinkCarriesAnUnchangedVersionSeldom() {
+        var sent = new ConcurrentHashMap<String, Integer>();
+        try (var hub = new Subscribers(1, (peer, _) -> sent.merge(peer, 1, Integer::sum))) {
+            hub.subscribed(NEWS, 1);
+            hub.begin("a", "edge"::equals);
+            hub.connected("edge");
+            hub.connected("b");
+            for (var round = 0; round < 600; round++) {
+                hub.tellVersion();
+            }
+        }
+        assertThat(sent.get("b")).isGreaterThan(600);
+        assertThat(sent.get("edge")).as("the question, and three versions").isEqualTo(4);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.minidote.engine.uplink;
 
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.engine.context.MachineClocks;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.replica.EdgeStatus;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The links between hubs and edges that are in use at this replica, and their slow pace.
 ///
@@ -34,6 +36,10 @@ public final class QuietLinks {
     /// A new link carries all greetings for this many rounds, so that the edge learns the time.
     private static final int FIRST_ROUNDS = 4;
 
+    /// The same after a correction of the time. An edge takes an earlier one only from reports that
+    /// show it for two seconds.
+    private static final Duration AFTER_CORRECTION = Duration.ofSeconds(3);
+
     private static final class Link {
         final ReplicaId peer;
         final Instant began;
@@ -54,6 +60,11 @@ public final class QuietLinks {
 
     /// At a hub: the latest contact of each edge with any hub. At an edge: with each hub.
     private final Map<ReplicaId, Instant> contacts = new TreeMap<>();
+
+    /// How far the time of day was ahead of the steady time in the latest round.
+    private @Nullable Duration ahead;
+
+    private Instant correctedUntil = Instant.MIN;
 
     public QuietLinks(ReplicaContext context) {
         this.context = context;
@@ -94,6 +105,7 @@ public final class QuietLinks {
         var link = links.get(peer);
         return link != null
                 && isOver(link.began, FIRST_ROUNDS)
+                && context.time.steady().isAfter(correctedUntil)
                 && context.time.steady().isBefore(link.nextGreeting);
     }
 
@@ -134,7 +146,16 @@ public final class QuietLinks {
         }
         if (!contacts.isEmpty() || membership.hasEdges()) {
             noteOtherHubs();
+            noteCorrection();
         }
+    }
+
+    private void noteCorrection() {
+        var now = Duration.between(context.time.steady(), context.time.ofDay());
+        if (ahead != null && !context.settings.isEdge() && MachineClocks.isFar(now.minus(ahead))) {
+            correctedUntil = context.time.steady().plus(AFTER_CORRECTION);
+        }
+        ahead = now;
     }
 
     private void noteOtherHubs() {

@@ -130,7 +130,9 @@ final class Groups {
     /// The members that have not advised a restart of a group.
     List<ReplicaId> withoutAdvice(ReplicaId group, Set<ReplicaId> members) {
         var advising = advisers.getOrDefault(group, Set.of());
-        return members.stream().filter(member -> !advising.contains(member)).toList();
+        return members.stream()
+                .filter(member -> !advising.contains(member) && !run.roles.isEdge(member.name()))
+                .toList();
     }
 
     void lostDisk(ReplicaId replica) {

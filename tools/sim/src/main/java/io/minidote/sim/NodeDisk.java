@@ -240,7 +240,7 @@ final class NodeDisk {
         blockedBelow = pruned.heldBack() > 0 ? Optional.of(stable) : Optional.empty();
         costs.headMap(inAll, false).clear();
         var needed = costs.values().stream().mapToLong(cost -> cost).sum();
-        var forMembers = node.retention().bytes() + keptLog.bytes();
+        var forMembers = node.retention().bytes() + keptLog.bytes() + pinnedBytes(stable);
         if (inAll >= appendedAtStart) {
             bytesAtStart = 0;
         }
@@ -251,6 +251,14 @@ final class NodeDisk {
                         forMembers + bytesAtStart + 2 * needed + 3L * segmentBytes(run),
                         pruned.heldBack(),
                         forMembers));
+    }
+
+    /// An edge keeps its log while that has own updates which no hub is known to have.
+    private long pinnedBytes(VectorClock stable) {
+        var unsent = unshared.shared().join(stable).lacking(durable).replicas();
+        return node.isEdge() && unsent.stream().anyMatch(it -> it.name().equals(self.name()))
+                ? log.bytes()
+                : 0;
     }
 
     /// Checks that a member of the earlier release receives only data that it can read.

@@ -128,6 +128,10 @@ final class RunningNode {
     private int ticks;
     private boolean syncScheduled;
 
+    /// An edge with `log.sync = everysec`: its log and its messages wait for up to a greeting.
+    /// Unlike at a real node, its replies wait too.
+    private final boolean syncsLate;
+
     /// The number of actions until it crashes; negative for never.
     private int crashIn = -1;
 
@@ -150,6 +154,7 @@ final class RunningNode {
         self = node.self();
         run = node.run();
         network = node.network();
+        syncsLate = settings.isEdge() && Feature.EDGES.chance(settings.freshCluster()).percent(50);
         chance = node.chance();
         disk = new NodeDisk(node, settings, log, snapshots, heads, this::take);
         lanes = new TransferLanes(node, this, new Chance(settings.freshCluster()).split());
@@ -636,7 +641,7 @@ final class RunningNode {
         if (!syncScheduled) {
             syncScheduled = true;
             later(
-                    chance.between(50, chance.percent(5) ? 100_000 : 4_000),
+                    chance.between(50, chance.percent(5) || syncsLate ? 100_000 : 4_000),
                     () -> {
                         syncScheduled = false;
                         disk.sync();

@@ -278,7 +278,7 @@ final class SimulatedDoor {
     }
 
     private List<ReplicaId> reachable() {
-        return node.published().membership().remaining().stream()
+        return node.published().membership().countedBy(node.self()).stream()
                 .filter(member -> {
                     var contact = contacts.get(member.name());
                     return contact != null

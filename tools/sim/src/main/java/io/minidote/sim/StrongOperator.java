@@ -87,7 +87,7 @@ final class StrongOperator {
             return;
         }
         run.agenda.in(AGAIN_MICROS, this::act);
-        for (var node : nodes) {
+        for (var node : nodes.hubs()) {
             if (node.published().strong().isEmpty() && chance.percent(60)) {
                 rules.forEach(rule ->
                         ask(node, id -> new Input.ChangeRule(id, rule, true), Asker.NOBODY));
@@ -96,13 +96,13 @@ final class StrongOperator {
         if (isCalm) {
             probe();
         } else if (isRash && chance.percent(3)) {
-            restart(nodes.pick(chance));
+            restart(chance.pick(nodes.hubs()));
         }
     }
 
     private void probe() {
         var members = new TreeSet<>(nodes.stream().map(SimulatedNode::self).toList());
-        var node = nodes.pick(chance);
+        var node = chance.pick(nodes.hubs());
         if (isChain && !nodes.stream().allMatch(each -> servesInChain(each, node, members))) {
             isDone = true;
             return;
@@ -146,7 +146,8 @@ final class StrongOperator {
 
     /// [WrongClock] keeps all nodes but one down for seconds, also after the other faults.
     private boolean isMajorityKeptDown() {
-        return 2 * nodes.stream().filter(SimulatedNode::isKeptDown).count() > nodes.size();
+        var hubs = nodes.hubs();
+        return 2 * hubs.stream().filter(SimulatedNode::isKeptDown).count() > hubs.size();
     }
 
     /// No link reports the cuts of a chain, so a member behind one seems to pause. A node then

@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 ///
 /// Looked at while one clock is hours wrong: the timestamps of new transactions, and the time of
 /// views. A clock that is the only one among its members is their majority, and ends these checks.
+/// An edge has the time of its uplink, so it is excused while that has given it a wrong one.
 ///
 /// Looked at when all clocks are right again: the time by which the newest view of each replica
 /// hides what has expired. A key that is to expire later than now would be gone by a view that is
@@ -34,13 +35,14 @@ final class RightTime extends Checker {
     /// The replicas that have told a peer the right time as agreed, since their latest start.
     private final Set<ReplicaId> agreed = new TreeSet<>();
 
-    /// The other members of each node: those of its latest view that it has not forgotten since.
+    /// The other hubs of each node: those of its latest view that it has not forgotten since.
     private final Map<String, Set<ReplicaId>> others = new TreeMap<>();
 
     /// The replicas that have stored an own timestamp while all clocks were right. The data of
     /// another replica may have only times of the wrong clock, which then looks right.
     private final Set<ReplicaId> dated = new TreeSet<>();
 
+    private final MisledEdges misledEdges = new MisledEdges();
     private Optional<String> wrong = Optional.empty();
     private Instant now = Instant.EPOCH;
 
@@ -50,6 +52,7 @@ final class RightTime extends Checker {
 
     @Override
     public void on(Event event) {
+        misledEdges.on(event);
         switch (event) {
             case Event.Stepped stepped -> now = stepped.clock();
             case Event.Started start -> agreed.remove(start.at());
@@ -90,7 +93,7 @@ final class RightTime extends Checker {
         if (wrong.isEmpty() && view.clock().get(at) > 0) {
             dated.add(at);
         }
-        var members = view.membership().remaining();
+        var members = view.membership().hubs();
         if (members.isEmpty()) {
             others.remove(at.name());
         } else {
@@ -120,6 +123,7 @@ final class RightTime extends Checker {
     /// The group of strong keys has the time of its leader, which may be the wrong node.
     private boolean isBound(ReplicaId at) {
         return wrong.isPresent()
+                && !misledEdges.contains(at)
                 && !at.name().equals(StrongFact.GROUP_NAME)
                 && (!wrong.get().equals(at.name()) && dated.contains(at) || agreed.contains(at));
     }

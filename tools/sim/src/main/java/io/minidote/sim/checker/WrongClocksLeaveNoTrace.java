@@ -24,6 +24,8 @@ import java.util.TreeSet;
 /// expiring keys may keep the time of its latest event, so it only must not be ahead. A replica
 /// keeps a wrong time that is behind, because a silence moves no time forward. It also keeps the
 /// time of clocks that it has never heard right, because its own clock may be the wrong one.
+///
+/// The [MisledEdges] are excused.
 public final class WrongClocksLeaveNoTrace extends Checker {
 
     /// More than drift and small jumps explain.
@@ -49,6 +51,8 @@ public final class WrongClocksLeaveNoTrace extends Checker {
     /// The replicas that keep the wrong time of silent peers.
     private final Set<ReplicaId> outvoted = new TreeSet<>();
 
+    private final MisledEdges misledEdges = new MisledEdges();
+
     private long micros;
     private boolean areStopped;
     private Instant now = Instant.EPOCH;
@@ -61,6 +65,7 @@ public final class WrongClocksLeaveNoTrace extends Checker {
 
     @Override
     public void on(Event event) {
+        misledEdges.on(event);
         switch (event) {
             case Event.Stepped stepped -> {
                 now = stepped.clock();
@@ -69,7 +74,8 @@ public final class WrongClocksLeaveNoTrace extends Checker {
                     misled.put(stepped.at(), micros);
                 }
             }
-            case Event.Received(var at, var envelope, _) ->
+            case Event.Received(var at, var envelope, _)
+                    when !misledEdges.isEdge(envelope.from()) ->
                     timeIn(envelope.message()).ifPresent(time -> heard(at, envelope.from(), time));
             case Event.WrongClocksStopped() -> areStopped = true;
             case Event.ClockHoursWrong(var wrong) -> {
@@ -85,7 +91,7 @@ public final class WrongClocksLeaveNoTrace extends Checker {
                 }
             }
             case Event.Appended(var at, var tagged)
-                    when (isCorrected || isPastSilence(at))
+                    when (isCorrected && !misledEdges.contains(at) || isPastSilence(at))
                             && tagged.first().replica().equals(at)
                             && !at.name().equals(StrongFact.GROUP_NAME) ->
                     hasRightTime(tagged.first(), tagged.time().instant());
@@ -104,7 +110,8 @@ public final class WrongClocksLeaveNoTrace extends Checker {
                                             .clocks()
                                             .ahead()
                                             .getOrDefault(measured.at(), Duration.ZERO)));
-            case Event.MomentsRead read when !isWrong -> compare(read.at(), read);
+            case Event.MomentsRead read when !isWrong && !misledEdges.contains(read.at()) ->
+                    compare(read.at(), read);
             default -> {}
         }
     }
@@ -142,6 +149,7 @@ public final class WrongClocksLeaveNoTrace extends Checker {
 
     private boolean isPastSilence(ReplicaId at) {
         return areStopped
+                && !misledEdges.contains(at)
                 && !outvoted.contains(at)
                 && !unread.contains(at)
                 && micros > misled.getOrDefault(at, micros) + SILENCE_MICROS;

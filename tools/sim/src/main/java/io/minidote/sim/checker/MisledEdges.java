@@ -1,0 +1,66 @@
+package io.minidote.sim.checker;
+
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.clock.ReplicaId;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// The edges that may have a wrong time from their uplink. An edge has no other clock to compare
+/// with, so it keeps that time until the reports of a hub have shown the right one for a while.
+final class MisledEdges {
+
+    /// An earlier time must be reported for 2 s. The rest is for a slow clock.
+    private static final long CONFIRMED_MICROS = 2_200_000;
+
+    private final Set<String> edges = new TreeSet<>();
+
+    /// By the names of the misled edges, the arrival of the first right report since.
+    private final Map<String, Long> misled = new TreeMap<>();
+
+    /// The edges whose next step reads the confirmation.
+    private final Set<String> confirmed = new TreeSet<>();
+
+    private Instant now = Instant.EPOCH;
+    private long micros;
+
+    void on(Event event) {
+        switch (event) {
+            case Event.EdgeAdded(var node) -> edges.add(node);
+            case Event.Stepped stepped -> {
+                now = stepped.clock();
+                micros = stepped.micros();
+                if (confirmed.remove(stepped.at().name())) {
+                    misled.remove(stepped.at().name());
+                }
+            }
+            case Event.Stopped(var at) -> confirmed.remove(at.name());
+            case Event.Received(var at, var envelope, _)
+                    when isEdge(at) && !isEdge(envelope.from()) ->
+                    WrongClocksLeaveNoTrace.timeIn(envelope.message())
+                            .ifPresent(time -> heard(at.name(), time));
+            default -> {}
+        }
+    }
+
+    private void heard(String edge, PeerMessage.TimeOfDay time) {
+        if (WrongClocksLeaveNoTrace.isHoursApart(time.agreed().orElse(time.clock()), now)) {
+            misled.put(edge, Long.MAX_VALUE);
+            confirmed.remove(edge);
+        } else if (time.agreed().isPresent()
+                && misled.containsKey(edge)
+                && micros - misled.merge(edge, micros, Math::min) >= CONFIRMED_MICROS) {
+            confirmed.add(edge);
+        }
+    }
+
+    boolean isEdge(ReplicaId replica) {
+        return edges.contains(replica.name());
+    }
+
+    boolean contains(ReplicaId replica) {
+        return misled.containsKey(replica.name());
+    }
+}
