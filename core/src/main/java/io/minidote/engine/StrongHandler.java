@@ -487,7 +487,9 @@ final class StrongHandler implements Writer.StrongPath {
     StrongStatus status() {
         return new StrongStatus(
                 Stream.concat(Rules.status(host).stream(), rules.waiting().stream()).toList(),
-                Optional.ofNullable(participant).map(Participant::status),
+                Optional.ofNullable(participant)
+                        .filter(_ -> !context.settings.isEdge())
+                        .map(Participant::status),
                 participant == null ? 0 : participant.reachable(),
                 open.size(),
                 done,

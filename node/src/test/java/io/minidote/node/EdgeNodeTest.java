@@ -198,6 +198,7 @@ class EdgeNodeTest {
         var x = open(edge());
         await().atMost(LONG).until(() -> assign(x, "1") instanceof Response.Updated);
         assertThat(a.view().read(VALUE).value()).hasToString("1");
+        assertThat(told(x, "strong", "list")).contains("forwards their writes through its uplink");
 
         told(x, "cut", "a");
         await().atMost(LONG)

@@ -20,20 +20,22 @@ import java.util.stream.Collectors;
 ///
 /// @param warnings about the setting `strong.voters`
 /// @param siteWarning names the sites without which the voters have no majority
+/// @param isEdge whether this node is an edge, which knows neither the voters nor the leader
 public record StrongReport(
-        StrongStatus strong, List<String> warnings, Optional<String> siteWarning) {
+        StrongStatus strong, List<String> warnings, Optional<String> siteWarning, boolean isEdge) {
     private static final String NONE = "no key is strong";
 
     /// @param options from `strong.voters`
     public static StrongReport of(Status status, GroupOptions options) {
-        var members = status.membership().remaining();
+        var members = status.membership().hubs();
         var warnings = new ArrayList<String>();
 
         for (var name : options.unknown(members)) {
             warnings.add(
-                    "strong.voters names %s, which is no member%s"
+                    "strong.voters names %s, which is no %s%s"
                             .formatted(
                                     name,
+                                    status.membership().hasEdges() ? "hub" : "member",
                                     members.stream()
                                             .map(ReplicaId::name)
                                             .filter(name::equalsIgnoreCase)
@@ -47,7 +49,8 @@ public record StrongReport(
                 status.strong()
                         .group()
                         .flatMap(group ->
-                                siteWarning(members, group.voters(), status.upgrade().sites())));
+                                siteWarning(members, group.voters(), status.upgrade().sites())),
+                status.membership().isEdge(status.self()));
     }
 
     /// There is none if all members are at one site: its loss stops everything.
@@ -134,6 +137,9 @@ public record StrongReport(
     }
 
     public String group() {
+        if (isEdge) {
+            return "this edge forwards their writes through its uplink" + remarks();
+        }
         if (strong.group().isEmpty()) {
             return "the group has not begun here" + remarks();
         }
