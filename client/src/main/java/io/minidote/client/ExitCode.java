@@ -15,7 +15,7 @@ public enum ExitCode {
     NODE_STOPPED(6, "the node stopped by itself: its disk failed, or an internal error"),
 
     // The launcher returns these two, before any Java program runs.
-    NOTHING_TO_RUN_ON(10, "the launcher found no JDK 25, or no Maven for a build"),
+    NOTHING_TO_RUN_ON(10, "the launcher found no Java 25, or no JDK or Maven for a build"),
     NOT_BUILT(11, "the launcher's build failed"),
 
     /// The signal with which the launcher's options end a JVM whose heap is full.
