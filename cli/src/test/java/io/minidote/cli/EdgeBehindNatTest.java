@@ -100,7 +100,7 @@ class EdgeBehindNatTest {
         var callers = network.callers(PEER_PORT);
         var before = network.bytes(PEER_PORT);
 
-        Thread.sleep(Duration.ofSeconds(120));
+        Thread.sleep(Duration.ofMinutes(2));
 
         assertThat((network.bytes(PEER_PORT) - before) / 120.0)
                 .isPositive()

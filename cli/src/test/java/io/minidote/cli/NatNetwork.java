@@ -41,7 +41,7 @@ final class NatNetwork implements AutoCloseable {
         /// [DeadRuns] removes a namespace with such a name after a killed run.
         @Override
         public String toString() {
-            return DeadRuns.PREFIX + DeadRuns.number() + "-nat" + ordinal();
+            return DeadRuns.PREFIX + DeadRuns.number() + "-" + name();
         }
 
         /// The words that run a command there.

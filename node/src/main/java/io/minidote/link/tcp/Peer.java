@@ -250,6 +250,9 @@ final class Peer {
             }
             inbound = newest;
             pair = newPair.orElse(null);
+            if (newPair.isPresent()) {
+                isDown = false;
+            }
             role = introduction.role();
             isRoleKnown = true;
             newest.belongTo(this, introduction);

@@ -71,6 +71,9 @@ final class Uplink implements Runnable {
     /// The nodes that have answered at the addresses of `join`.
     private final Map<InetSocketAddress, Introduction> met = new HashMap<>();
 
+    /// The latest answers of the name server, which is often out of reach together with the hubs.
+    private final Map<Place, List<InetAddress>> resolved = new HashMap<>();
+
     /// The failures of this outage, by address, and the places that have refused.
     private final Map<String, Unreachable> failures = new ConcurrentSkipListMap<>();
 
@@ -169,16 +172,20 @@ final class Uplink implements Runnable {
         var standing = self.standing().get();
         var isEdge = peers.find(candidate.name()).filter(it -> it.role().isEdge()).isPresent();
         if (isClosed || isEdge || !standing.allowsUplink(candidate.name())) {
+            failures.remove(candidate.place().toString());
             return List.of();
         }
+        var place = candidate.place();
         try {
-            return lookup.addresses(candidate.place().host()).stream()
-                    .filter(address -> mayBeHub(met.get(socket(candidate, address)), standing))
-                    .toList();
+            resolved.put(place, lookup.addresses(place.host()));
         } catch (IOException unknown) {
-            failed(candidate, unknown);
-            return List.of();
+            if (!resolved.containsKey(place)) {
+                failed(candidate, unknown);
+            }
         }
+        return resolved.getOrDefault(place, List.of()).stream()
+                .filter(address -> mayBeHub(met.get(socket(candidate, address)), standing))
+                .toList();
     }
 
     private static InetSocketAddress socket(Candidate candidate, InetAddress address) {
@@ -274,7 +281,6 @@ final class Uplink implements Runnable {
 
     private void succeeded(Peer peer) {
         hub = peer;
-        peer.isDown = false;
         peers.isBannedByHub = false;
         failures.clear();
         refusing.forEach(refusals::welcome);

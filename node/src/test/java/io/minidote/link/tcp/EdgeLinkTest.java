@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,10 +41,18 @@ class EdgeLinkTest extends EdgeContract {
     private static final Duration A_WHILE = Duration.ofMillis(1_200);
 
     private final List<NatRelay> relays = new ArrayList<>();
+    private volatile boolean hasNameServer = true;
 
     @Override
     protected Link create(LinkOptions options) {
-        return new JGroupsLink(options, LineOptions.USUAL);
+        return new JGroupsLink(options, LineOptions.USUAL, this::lookUp);
+    }
+
+    private List<InetAddress> lookUp(String host) throws UnknownHostException {
+        if (!hasNameServer) {
+            throw new UnknownHostException(host);
+        }
+        return Lookup.SYSTEM.addresses(host);
     }
 
     @Override
@@ -64,6 +73,19 @@ class EdgeLinkTest extends EdgeContract {
         var self = new PeerAddress("e", address("a").place());
 
         awaitUplink(start(LinkOptions.of(self, ALONE, List.of(address("a")))), hub);
+    }
+
+    @Test
+    void anEdgeReturnsWithoutItsNameServer() throws Exception {
+        var hub = start("a", Role.HUB);
+        var edge = start("e", ALONE, "a");
+        awaitUplink(edge, hub);
+
+        hasNameServer = false;
+        hub.link().close();
+        start("a", Role.HUB);
+
+        within(() -> assertThat(edge.told().hints()).containsExactly("+a", "-a", "+a"));
     }
 
     @Test
