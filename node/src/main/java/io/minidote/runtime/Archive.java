@@ -326,13 +326,13 @@ public final class Archive {
                     .write(saved.appends(), file -> SavedCodec.write(saved, abortable(file)));
             threshold.wrote(
                     began, clock.now(), Duration.ofNanos(SnapshotPace.workNanos() - worked));
-            wrote(incarnation, saved);
+            wrote(incarnation);
         } finally {
             written.set(0);
         }
     }
 
-    private void wrote(Incarnation incarnation, SavedState saved) throws IOException {
+    private void wrote(Incarnation incarnation) throws IOException {
         countSnapshots(incarnation);
         savedAt = Optional.of(Instant.now());
     }
@@ -446,7 +446,7 @@ public final class Archive {
                 return false;
             }
             if (draft != null && draft.complete(saved)) {
-                wrote(incarnation, saved);
+                wrote(incarnation);
             } else {
                 write(incarnation, saved);
             }
