@@ -130,7 +130,7 @@ class BenchCommandTest {
                         "bench",
                         "--quick",
                         "--only",
-                        "sites,replicas,healing,metadata,sweep",
+                        "sites,replicas,cold,traffic,healing,metadata,sweep",
                         "--workloads",
                         "stream",
                         "--depths",
@@ -145,6 +145,8 @@ class BenchCommandTest {
                         "stream, depth 2",
                         "µs a step",
                         "`XLEN $k`, n = 8, expires",
+                        "best period of",
+                        "1 at each site: idle",
                         "5,000 missed increments",
                         "3 replicas, all write")
                 .containsAnyOf("replicas, Redis ", "replicas, Valkey ", "apt install redis-server")

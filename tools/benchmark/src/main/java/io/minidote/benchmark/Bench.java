@@ -2,6 +2,7 @@ package io.minidote.benchmark;
 
 import io.minidote.benchmark.measurement.Aging;
 import io.minidote.benchmark.measurement.BullMq;
+import io.minidote.benchmark.measurement.Cold;
 import io.minidote.benchmark.measurement.Comparing;
 import io.minidote.benchmark.measurement.Connections;
 import io.minidote.benchmark.measurement.Counters;
@@ -32,6 +33,7 @@ import io.minidote.benchmark.measurement.StrongWrites;
 import io.minidote.benchmark.measurement.Sweep;
 import io.minidote.benchmark.measurement.Texts;
 import io.minidote.benchmark.measurement.Throughput;
+import io.minidote.benchmark.measurement.Traffic;
 import io.minidote.benchmark.measurement.Verify;
 import io.minidote.benchmark.measurement.Workbench;
 import io.minidote.benchmark.report.Chart;
@@ -77,6 +79,8 @@ public final class Bench {
                     new HttpPort(),
                     new Security(),
                     new Shards(),
+                    new Cold(),
+                    new Traffic(),
                     new Lag(),
                     new Healing(),
                     new Verify(),

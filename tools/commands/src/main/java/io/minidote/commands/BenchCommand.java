@@ -62,6 +62,8 @@ import picocli.CommandLine.Spec;
             "  http        GET and INCR at the HTTP port, beside the Redis port of the same node",
             "  security    GET and INCR by a user with rules, and by TLS",
             "  shards      processor time at a shard; memory and traffic with one and four",
+            "  cold        the rate of three new nodes under full load, while they compile",
+            "  traffic     bytes between three sites, with one node at each and with three",
             "  lag         until an update is visible elsewhere, idle and under load",
             "  healing     two replicas that have each missed a million updates",
             "  verify      finding one changed value among a million keys, under load",

@@ -54,7 +54,7 @@ public record Minidote(String name, List<String> settings) implements Contender 
         return new Nodes(name(), folder, LocalCluster.start(places, peers, settings, () -> {}));
     }
 
-    private record Nodes(String name, Path folder, LocalCluster cluster) implements Started {
+    record Nodes(String name, Path folder, LocalCluster cluster) implements Started {
 
         private static final Duration LONGEST_SNAPSHOT = Duration.ofMinutes(5);
 
