@@ -19,7 +19,7 @@ public final class LuaRun {
 
     private final LuaTable globals;
     private final Limits limits;
-    private final Heap heap;
+    private final RunMemory heap;
     private final List<Coroutine> coroutines = new ArrayList<>();
 
     final RedisRandom random;
@@ -64,7 +64,7 @@ public final class LuaRun {
         this.globals = globals;
         this.random = random;
         this.limits = limits;
-        heap = new Heap(limits.bytes(), limits.heap());
+        heap = new RunMemory(limits.bytes(), limits.heap());
     }
 
     Object host() {

@@ -13,7 +13,7 @@ import java.util.function.LongConsumer;
 ///
 /// The last part of the memory is not given out: a script that comes near the limit would have its
 /// values added up for every few that it makes.
-final class Heap {
+final class RunMemory {
 
     private static final int PARTS = 32;
 
@@ -34,7 +34,7 @@ final class Heap {
     private long untilLook;
 
     /// @param process see [LuaRun.Limits#heap]
-    Heap(long limit, LongConsumer process) {
+    RunMemory(long limit, LongConsumer process) {
         this.process = process;
         this.limit = limit;
         untilLook = limit / 2;
