@@ -115,6 +115,19 @@ public final class BulkEntries {
             tree.append(payload);
         }
 
+        /// Checks and adds the payload at the position of a reader.
+        ///
+        /// @param from the start of its name in the same bytes, which ends at `to`
+        /// @return the place of the name
+        public long read(ByteReader in, int from, int to) {
+            var payload = in.position();
+            form.skipPayload(in);
+            var place = form.place(in.all().hashCode(from, to));
+            begin(place, in.all(), from, to, in.position() - payload);
+            tree.append(in.all(), payload, in.position());
+            return place;
+        }
+
         private void begin(long place, Bytes source, int from, int to, int payload) {
             tree.begin(place, source, from, to, form.prefix.length() + payload);
             tree.append(form.prefix);
@@ -280,14 +293,11 @@ public final class BulkEntries {
         void next() {
             var from = in.skipToEnd();
             var to = in.position();
-            all.form.skipPayload(in);
-            var place = all.form.place(in.all().hashCode(from, to));
+            var place = all.read(in, from, to);
             in.require(
                     latest < place
                             || latest == place && in.compare(latestFrom, latestTo, from, to) < 0,
                     "elements in the order of their places");
-            all.begin(place, in.all(), from, to, in.position() - to);
-            all.tree.append(in.all(), to, in.position());
             latest = place;
             latestFrom = from;
             latestTo = to;

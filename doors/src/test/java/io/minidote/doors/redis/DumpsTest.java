@@ -21,6 +21,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +77,41 @@ class DumpsTest {
 
     private static String dump(RespClient client, String key) throws IOException {
         return client.askBytes("DUMP", key);
+    }
+
+    /// Gives a key 40,000 elements, whose payload is decoded before the writer gets it.
+    private void fill(String command, String key, IntFunction<Stream<String>> element)
+            throws IOException {
+        for (var from = 0; from < 40_000; from += 10_000) {
+            var elements = IntStream.range(from, from + 10_000).boxed().flatMap(element::apply);
+            assertThat(
+                            a.ask(
+                                    Stream.concat(Stream.of(command, key), elements)
+                                            .toArray(String[]::new)))
+                    .startsWith(":");
+        }
+    }
+
+    @Test
+    void largeCollectionsReachThePeerByEachCommand() throws IOException {
+        fill("SADD", "set", i -> Stream.of("the member " + i));
+        fill("ZADD", "zset", i -> Stream.of("" + i % 100, "member " + i));
+        fill("HSET", "hash", i -> Stream.of("field " + i, "value " + i));
+        fill("RPUSH", "list", i -> Stream.of("the element " + i));
+        answers(a, "ZINCRBY zset 1 increased", "\"1\"");
+        for (var key : List.of("set", "zset", "hash", "list")) {
+            var payload = dump(a, key);
+            assertThat(payload.length()).isGreaterThan(512 << 10);
+            assertThat(a.ask("RESTORE", key, "0", payload)).startsWith("-BUSYKEY");
+            assertThat(a.ask("RESTORE", "restored", "0", payload + "x", "REPLACE"))
+                    .isEqualTo(NOT_WHOLE);
+            assertThat(a.ask("RESTORE", "restored", "0", payload, "REPLACE")).isEqualTo("+OK");
+            answers(a, "COPY restored copied", ":1");
+            answers(a, "RENAME copied " + key, "+OK");
+            answers(a, "WAIT 1 0", ":1");
+            assertThat(dump(b, "restored").equals(payload)).as(key).isTrue();
+            assertThat(dump(b, key).equals(payload)).as(key).isTrue();
+        }
     }
 
     private static final List<String> UPDATES =

@@ -9,9 +9,11 @@ import io.minidote.doors.redis.command.Trait;
 import io.minidote.doors.redis.protocol.Answer;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /// Decides which reads take milliseconds or more, and has the threads for them: on an event loop
 /// they would delay other clients.
@@ -42,6 +44,17 @@ public final class LongReads {
 
     void execute(Runnable reply) {
         threads.execute(reply);
+    }
+
+    /// Gives the decoded word of a request, or the exception, such as a lack of memory.
+    CompletableFuture<Object> decode(Fact.Decoding decoding, Request request) {
+        Supplier<Object> decode =
+                () -> {
+                    try (var _ = Charges.open()) {
+                        return decoding.decode().apply(request.word(decoding.word()));
+                    }
+                };
+        return CompletableFuture.supplyAsync(decode, threads).exceptionally(failure -> failure);
     }
 
     void close() {

@@ -35,6 +35,7 @@ public record RedisRoute(
         Fact.@Nullable Work work,
         Fact.@Nullable Waiting waiting,
         Fact.@Nullable Reads someReads,
+        Fact.@Nullable Decoding decoding,
         boolean isRead,
         boolean isOnData,
         boolean isOrdinary,
@@ -61,6 +62,7 @@ public record RedisRoute(
                 Fact.Work.SHORT.equals(work) ? null : work,
                 command.fact(Fact.Waiting.class),
                 someReads,
+                command.fact(Fact.Decoding.class),
                 command.reading().isPresent(),
                 command.reading().isPresent() || command.changing().isPresent(),
                 (action instanceof Action.Read || action instanceof Action.Write)
@@ -91,6 +93,11 @@ public record RedisRoute(
     /// Whether a request may wait for an element.
     public boolean mayBlock(Request request) {
         return waiting != null && waiting.mayBlock().test(request);
+    }
+
+    /// Whether a request has a long word that is yet to be decoded.
+    public boolean awaitsDecoding(Request request) {
+        return decoding != null && decoding.isLong(request) && request.decoded() == null;
     }
 
     public boolean changesUsers() {

@@ -3,12 +3,14 @@ package io.minidote.doors.redis.client;
 import io.minidote.budget.HeapFull;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Errors;
+import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
 import io.minidote.doors.redis.protocol.RespWriter;
 import io.minidote.doors.redis.script.Scripts;
 import io.minidote.replica.Intent;
 import io.netty.channel.Channel;
 import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -241,6 +243,24 @@ public final class ReplyQueue {
             sendBatch();
             held = Optional.of(new Held(ready, begin));
         }
+    }
+
+    /// Holds a request while another thread decodes its long word, which would delay all clients
+    /// on the writer. The earlier requests are answered first, so a client has one decoded word.
+    public void holdForDecoding(RedisRoute route, Request request, Runnable begin) {
+        whenAlone(() -> decode(route, request, begin));
+    }
+
+    private void decode(RedisRoute route, Request request, Runnable begin) {
+        var outcome =
+                client.door().longReads().decode(Objects.requireNonNull(route.decoding()), request);
+        var _ = outcome.thenRun(client::wake);
+        hold(
+                outcome::isDone,
+                () -> {
+                    request.keepDecoded(outcome.join());
+                    begin.run();
+                });
     }
 
     /// Holds a request until the end of CLIENT PAUSE. Its client counts as blocked meanwhile.

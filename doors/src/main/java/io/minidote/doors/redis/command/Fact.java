@@ -55,6 +55,18 @@ public interface Fact {
         CompletableFuture<ReadContext> prepare(List<Request> requests, String otherShards);
     }
 
+    /// Decodes a word of a write without the data. For a long word the door does that before the
+    /// writer gets the request: see [Request#decoded].
+    record Decoding(int word, Function<Bytes, Object> decode) implements Fact {
+
+        /// This length takes a few milliseconds.
+        private static final int LONG = 512 << 10;
+
+        public boolean isLong(Request request) {
+            return request.word(word).length() >= LONG;
+        }
+    }
+
     /// The waiting of a command that blocks.
     ///
     /// @param mayBlock whether a request asks to wait

@@ -27,6 +27,8 @@ public final class Request {
     /// The user whose right to it was checked.
     private @Nullable User permitted;
 
+    private @Nullable Object decoded;
+
     /// A request whose keys are not tracked.
     public Request(
             Bytes bucket,
@@ -80,6 +82,16 @@ public final class Request {
 
     public void permit(User user) {
         permitted = user;
+    }
+
+    /// The outcome of its command's [Fact.Decoding]: the result, or the exception. Null if the door
+    /// has not tried that. Without a result, the command decodes its word itself.
+    public @Nullable Object decoded() {
+        return decoded;
+    }
+
+    public void keepDecoded(Object outcome) {
+        decoded = outcome;
     }
 
     /// The connection that is told when what it reads changes; [#NOBODY] where none is.

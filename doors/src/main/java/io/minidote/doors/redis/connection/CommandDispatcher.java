@@ -147,6 +147,8 @@ public final class CommandDispatcher {
         var pause = admission.pause(command, request);
         if (pause.isPresent()) {
             replyQueue.pause(pause.get(), () -> check(route, request));
+        } else if (route.awaitsDecoding(request) && !transaction.isQueueing()) {
+            replyQueue.holdForDecoding(route, request, () -> check(route, request));
         } else {
             carryOut(route, request);
         }

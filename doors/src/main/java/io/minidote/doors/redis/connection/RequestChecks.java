@@ -82,7 +82,8 @@ final class RequestChecks {
     boolean isClear(RedisRoute route, Request request) {
         if (!route.isOrdinary()
                 || !route.command().takes(request.size())
-                || request.size() > FEW_WORDS) {
+                || request.size() > FEW_WORDS
+                || route.awaitsDecoding(request)) {
             return false;
         }
         if (!isChecked) {

@@ -3,11 +3,9 @@ package io.minidote.doors.redis.data;
 import static io.minidote.doors.redis.command.CommandGroup.GENERIC;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Decoded;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.Extent;
 import io.minidote.crdt.Key;
-import io.minidote.crdt.Pieces;
 import io.minidote.crdt.pieces.Piece;
 import io.minidote.doors.heap.Charges;
 import io.minidote.doors.redis.command.Command;
@@ -20,7 +18,6 @@ import io.minidote.doors.redis.command.Keys;
 import io.minidote.doors.redis.command.ReadContext;
 import io.minidote.doors.redis.command.Request;
 import io.minidote.doors.redis.protocol.Answer;
-import io.minidote.doors.redis.rdb.RedisPayload;
 import io.minidote.replica.Writing;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +26,9 @@ import java.util.OptionalLong;
 /// DUMP and RESTORE: a client reads the content of a key as bytes, and writes it to this or another
 /// server.
 public final class Dumps {
+
+    /// The index of RESTORE's payload among its words.
+    private static final int PAYLOAD = 3;
 
     public static final List<Command> COMMANDS =
             List.of(
@@ -50,13 +50,13 @@ public final class Dumps {
                                     + " survive",
                             Dumps::restore,
                             Fact.categories("dangerous"),
+                            new Fact.Decoding(PAYLOAD, RestoredValue::of),
                             KeyEvent.storing("restore").copying("del")));
 
     private static final Answer BUSY =
             new Answer.Failure("BUSYKEY Target key name already exists.");
     public static final Answer NOT_WHOLE =
             Answer.error("DUMP payload version or checksum are wrong");
-    private static final Answer BAD_DATA = Answer.error("Bad data format");
 
     private Dumps() {}
 
@@ -130,19 +130,14 @@ public final class Dumps {
             return Answer.error("Invalid TTL value, must be >= 0");
         }
         var life = life(writing, millis.getAsLong(), until);
-        if (RedisPayload.isWhole(request.word(3))) {
-            return RedisPayload.readValue(request.word(3))
-                    .map(value -> restore(writing, request, value, life))
-                    .orElse(BAD_DATA);
-        }
-        if (!Payload.isWhole(request.word(3))) {
-            return NOT_WHOLE;
-        }
-        // A copy without the seal, a text, and long strings that take twice their size.
-        Charges.bytes(4L * request.word(3).length());
-        return switch (Payload.read(request.word(3))) {
-            case Decoded.Malformed<List<Payload.Item<?, ?, ?>>> _ -> BAD_DATA;
-            case Decoded.Value<List<Payload.Item<?, ?, ?>>>(var items) ->
+        var value =
+                request.decoded() instanceof RestoredValue ahead
+                        ? ahead
+                        : RestoredValue.of(request.word(PAYLOAD));
+        return switch (value) {
+            case RestoredValue.Invalid(var why) -> why;
+            case RestoredValue.FromRedis(var pieces) -> restore(writing, request, pieces, life);
+            case RestoredValue.Copied(var items) ->
                     restore(writing, request.bucket(), request.word(1), items, life);
         };
     }
@@ -157,9 +152,6 @@ public final class Dumps {
     /// Restores a payload of Redis.
     private static Answer restore(
             Writing writing, Request request, List<Piece> pieces, Lifetimes.Life life) {
-        if (pieces.getLast().verb() == Pieces.Verb.SKIPPED) {
-            return Answer.error("Bad data format: " + pieces.getLast().words().getFirst());
-        }
         var bucket = request.bucket();
         var key = request.word(1);
         for (var i = 0; i < pieces.size(); i++) {

@@ -16,6 +16,7 @@ import io.minidote.crdt.DataTypes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Prepared;
 import io.minidote.crdt.dots.Stamp;
+import io.minidote.crdt.pieces.BulkState;
 import io.minidote.crdt.pieces.CopyState;
 import io.minidote.crdt.pieces.Description;
 import io.minidote.crdt.pieces.Piece;
@@ -25,6 +26,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// The content of a key as bytes for a client: a checksum, the version, and each object in its
 /// usual encoding. Each object is created anew from its value, so equal values give equal bytes at
@@ -149,10 +151,32 @@ public final class Payload {
 
     /// @param payload one that [#isWhole]
     public static Decoded<List<Item<?, ?, ?>>> read(Bytes payload) {
-        var objects = payload.slice(Seal.BYTES + 1, payload.length());
-        var in = new CausalReader(objects);
+        return Decoded.of(reader(payload), Payload::readItems);
+    }
+
+    /// The same for a caller that needs only the values of the objects.
+    static Decoded<List<Item<?, ?, ?>>> readValues(Bytes payload) {
+        var in = reader(payload);
+        var type =
+                in.skip(1) && in.remaining() > 0
+                        ? DataTypes.numbered(in.readByte()).orElse(null)
+                        : null;
+        Item<?, ?, ?> item = type != null && BulkState.takes(type) ? readInBulk(type, in) : null;
+        return item != null && in.remaining() == 0
+                ? new Decoded.Value<>(List.of(item))
+                : read(payload);
+    }
+
+    private static <S extends Crdt<S, O, E>, O, E> @Nullable Item<S, O, E> readInBulk(
+            DataType<S, O, E> type, CausalReader in) {
+        return BulkState.read(type, in).map(state -> new Item<>(type, state)).orElse(null);
+    }
+
+    private static CausalReader reader(Bytes payload) {
+        var in = new CausalReader(payload);
+        in.returnTo(Seal.BYTES + 1);
         in.checkCounts(count -> Charges.report(Price.WRITE, count, 0));
-        return Decoded.of(in, Payload::readItems);
+        return in;
     }
 
     private static List<Item<?, ?, ?>> readItems(CausalReader in) {
