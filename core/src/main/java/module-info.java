@@ -52,7 +52,8 @@ module io.minidote.core {
             io.minidote.search;
     exports io.minidote.crdt.pieces to
             io.minidote.doors,
-            io.minidote.migration;
+            io.minidote.migration,
+            io.minidote.sim;
     exports io.minidote.crdt.registers to
             io.minidote.doors;
     exports io.minidote.crdt.stream to

@@ -39,7 +39,22 @@ public final class TreeAppender {
 
     /// Begins an entry whose name is the bytes of `source` from `from` up to `to`.
     public void begin(long order, Bytes source, int from, int to, int valueLength) {
-        var body = ByteWriter.length(to - from) + to - from + valueLength;
+        reserve(order, ByteWriter.length(to - from) + to - from + valueLength);
+        var digits = to - from;
+        for (; digits > 0x7F; digits >>>= 7) {
+            target[at++] = (byte) (digits | 0x80);
+        }
+        target[at++] = (byte) digits;
+        append(source, from, to);
+    }
+
+    /// Adds an entry whose body lies in another leaf.
+    void add(long order, byte[] leaf, int from, int to) {
+        reserve(order, to - from);
+        System.arraycopy(leaf, from, target, at, to - from);
+    }
+
+    private void reserve(long order, int body) {
         if (body > TreeLeaf.LONGEST - TreeLeaf.HEADER - (size + 1) * slot - filled) {
             endLeaf();
         }
@@ -54,12 +69,6 @@ public final class TreeAppender {
             starts[size++] = (char) filled;
             filled += body;
         }
-        var digits = to - from;
-        for (; digits > 0x7F; digits >>>= 7) {
-            target[at++] = (byte) (digits | 0x80);
-        }
-        target[at++] = (byte) digits;
-        append(source, from, to);
         count++;
         length += slot + body;
     }
@@ -98,35 +107,8 @@ public final class TreeAppender {
     /// one counts.
     public ByteTree sort() {
         endLeaf();
-        var entries = new SortedEntries(count, true);
-        leaves.forEach(entries::add);
-        entries.sort();
         var sorted = new TreeAppender(empty);
-        for (var rank = 0; rank < count; rank++) {
-            sorted.copyIfLast(entries, rank, count);
-        }
+        new LeafSort(leaves, count).into(sorted);
         return sorted.build();
-    }
-
-    private void copyIfLast(SortedEntries entries, int rank, int all) {
-        entries.expect(rank);
-        var leaf = entries.leaf(rank);
-        var index = entries.index(rank);
-        if (rank + 1 < all
-                && TreeLeaf.compare(leaf, index, entries.leaf(rank + 1), entries.index(rank + 1))
-                        == 0) {
-            return;
-        }
-        var start = TreeLeaf.start(leaf, index);
-        var value = TreeLeaf.nameTo(leaf, start);
-        var end = TreeLeaf.start(leaf, index + 1);
-        var source = Bytes.owning(leaf);
-        begin(
-                TreeLeaf.order(leaf, index),
-                source,
-                TreeLeaf.nameFrom(leaf, start),
-                value,
-                end - value);
-        append(source, value, end);
     }
 }

@@ -332,7 +332,7 @@ public final class ScoredSet implements Crdt<ScoredSet, ScoredSet.Operation, Sco
                     // A bulk effect names no increases that its issuer has seen.
                     Capability.BULK_VALUES.isIn(level) && !(exists() && scansToReset(level))
                             ? Prepared.as(ScoreEditor.Bulk.effect(scores.bulk()))
-                            : prepare(new Operation.Add(new LinkedHashMap<>(scores)), self, level);
+                            : prepare(new Operation.Add(new TreeMap<>(scores)), self, level);
             case Operation.Add(var scores) -> {
                 var added = new ArrayList<Added>(scores.size());
                 scores.forEach((member, score) ->

@@ -119,6 +119,7 @@ public enum Count {
     OUT_OF_MEMORY,
     EVICTED,
     TRACES_HIDDEN,
+    COPIED_IN_BULK,
     TOTALS_FOLDED,
     WRITES_HELD,
     ANSWER_LOST,

@@ -14,6 +14,7 @@ enum Feature {
     MANY_SESSIONS(35, Count.UPDATED),
     DOCUMENTS(40, "no item is lost"),
     DOCUMENT_CONFLICTS(25, "no update vanishes"),
+    WHOLE_COPIES(20, Count.COPIED_IN_BULK),
     EXPIRY(40, "lives end with their values"),
     EVICTION(30, Count.EVICTED),
     MEMORY_LIMIT(30, Count.OUT_OF_MEMORY),

@@ -69,6 +69,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     /// This and the next million seeds have [LargeKeyChanges], and the room for them.
     static final long LARGE_KEYS_FROM = 22_000_000;
 
+    /// The rest of those seeds copy large collections, too.
+    static final long LARGE_COPIES_FROM = 22_900_000;
+
     /// Number of seeds of which one has nodes of two releases.
     private static final int MIXED_EVERY = 5;
 
@@ -184,6 +187,7 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                     case UNRELIABLE_LINKS, DAMAGED_MESSAGES -> !isSlow;
                     case EVICTION -> isCache;
                     case MEMORY_LIMIT -> !isLarge;
+                    case WHOLE_COPIES -> isIn(seed, LARGE_COPIES_FROM);
                     case DOCUMENTS -> isIn(seed, DOCUMENTS_FROM);
                     case MIXED_RELEASES -> seed % MIXED_EVERY == 0 && !isStrong && !isOnlySlow;
                     case PACED_PUSHES -> seed >= PACED_FROM && seed % 3 == 0;

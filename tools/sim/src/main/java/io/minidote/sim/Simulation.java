@@ -11,6 +11,7 @@ import io.minidote.sim.checker.MemberFault;
 import io.minidote.sim.checker.PromiseBroken;
 import io.minidote.sim.random.BoardChanges;
 import io.minidote.sim.random.Chance;
+import io.minidote.sim.random.WholeCopies;
 import io.minidote.sim.random.Workload;
 import io.minidote.sim.time.DriftingClock;
 import io.minidote.state.MemoryLimit;
@@ -142,6 +143,19 @@ public final class Simulation {
     }
 
     private UnaryOperator<Intent> furtherChanges() {
+        var others = changesOfFurtherKeys();
+        if (!run.has(Feature.WHOLE_COPIES)) {
+            return others;
+        }
+        var copies =
+                new WholeCopies(
+                        Feature.WHOLE_COPIES.chance(options.seed()),
+                        run.setup.hasLargeKeys() ? 1_000 : 80,
+                        () -> run.tally.add(Count.COPIED_IN_BULK));
+        return intent -> copies.before(others.apply(intent));
+    }
+
+    private UnaryOperator<Intent> changesOfFurtherKeys() {
         if (run.setup.hasLargeKeys()) {
             return new LargeKeyChanges(run.tally, new Chance(options.seed() + 11).split())::before;
         }

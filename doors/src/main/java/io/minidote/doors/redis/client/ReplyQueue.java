@@ -245,8 +245,8 @@ public final class ReplyQueue {
         }
     }
 
-    /// Holds a request while another thread decodes its long word, which would delay all clients
-    /// on the writer. The earlier requests are answered first, so a client has one decoded word.
+    /// Holds a request while another thread decodes its long word, which would delay all clients on
+    /// the writer. The earlier requests are answered first, so a client has one decoded word.
     public void holdForDecoding(RedisRoute route, Request request, Runnable begin) {
         whenAlone(() -> decode(route, request, begin));
     }

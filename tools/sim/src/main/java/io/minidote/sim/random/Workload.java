@@ -166,6 +166,10 @@ public final class Workload {
     }
 
     private <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(DataType<S, O, E> type) {
+        return key(type, chance);
+    }
+
+    static <S extends Crdt<S, O, E>, O, E> Key<S, O, E> key(DataType<S, O, E> type, Chance chance) {
         var mortal = type == Expiry.TYPE || chance.percent(20);
         return new Key<>(chance.pick(BUCKETS), mortal ? MORTAL : chance.pick(KEYS), type);
     }
