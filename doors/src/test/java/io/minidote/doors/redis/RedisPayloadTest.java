@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,7 +71,12 @@ class RedisPayloadTest {
                                                                     count,
                                                                     "f# #000000000"),
                                                             words("ZADD", "k", count, "#.5 m#"))))
-                            .toList();
+                            .collect(Collectors.toCollection(ArrayList::new));
+            if (program == Program.REDIS_8) { // these are read in several pieces
+                requests.add(words("SADD", "k", 50_000, "member#"));
+                requests.add(words("HSET", "k", 30_000, "f# value#"));
+                requests.add(words("ZADD", "k", 30_000, "#.5 member#"));
+            }
             for (var request : requests) {
                 there.ask("DEL", "k");
                 there.ask(request);
