@@ -283,14 +283,22 @@ final class ReissueHandler {
     }
 
     private @Nullable Obstacle obstacle(UnsentUpdate unsent, ReissueDraft draft) {
-        if (draft.refusals().isEmpty() && !writer.mayWrite(draft.effects())) {
-            return new NotNow(new Response.Loading(writer.notYet()));
+        var notNow = draft.refusals().isEmpty() ? notNow(draft) : null;
+        return notNow != null
+                ? new NotNow(notNow)
+                : remark(unsent, draft).map(Unstored::new).orElse(null);
+    }
+
+    /// A move carries no update that follows the confirmation of its hold.
+    private @Nullable Response notNow(ReissueDraft draft) {
+        var move = context.state.move();
+        if (!move.takesWrites() && !move.hasMoved()) {
+            return new Response.Loading(move.obstacle().orElseThrow());
         }
-        if (draft.refusals().isEmpty()
-                && !evictor.admitsReissued(draft.effects(), draft.growth())) {
-            return new NotNow(evictor.refusal());
+        if (!writer.mayWrite(draft.effects())) {
+            return new Response.Loading(writer.notYet());
         }
-        return remark(unsent, draft).map(Unstored::new).orElse(null);
+        return evictor.admitsReissued(draft.effects(), draft.growth()) ? null : evictor.refusal();
     }
 
     private static Optional<Remark> remark(UnsentUpdate unsent, ReissueDraft draft) {

@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
@@ -15,7 +16,9 @@ import io.minidote.crdt.dots.Original;
 import io.minidote.crdt.dots.Stamp;
 import io.minidote.membership.Upgrade;
 import io.minidote.state.ArchivedKeys;
+import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
+import io.minidote.state.Move;
 import io.minidote.state.Slot;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
@@ -191,6 +194,13 @@ public final class ReissueDraft {
         if (Upgrade.isAnnouncement(effect.key())) {
             return Prepared.nothing(); // it concerns the forgotten replica itself
         }
+        if (state.move().hasMoved()) {
+            return Prepared.refused(state.move().obstacle().orElseThrow());
+        }
+        if (isPosition(effect.key().bucket())) {
+            return Prepared.refused(
+                    "it belongs to an import or a move, which may have continued at another member");
+        }
         if (effect.removes() && update.time().equals(HybridTime.ZERO)) {
             return Prepared.refused("it removes data, and the log no longer tells which");
         }
@@ -208,6 +218,12 @@ public final class ReissueDraft {
                                 slot.get(StringValue.TYPE),
                                 original)
                 : slot.get(type).again(effect.effect(), original);
+    }
+
+    /// Each batch of an import or a move stores its position. Another member continues at the
+    /// latest one that it has, so a reissued batch would be applied twice.
+    private static boolean isPosition(Bytes bucket) {
+        return bucket.equals(ExpiryHold.KEY.bucket()) || bucket.equals(Move.POSITIONS);
     }
 
     /// A replica may add to a strong list or stream by itself, unless that has expired.

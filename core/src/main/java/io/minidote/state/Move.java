@@ -30,6 +30,9 @@ public final class Move {
     public static final Key<GrowOnlySet, GrowOnlySet.Operation, GrowOnlySet.Operation> KEY =
             new Key<>(Upgrade.BUCKET, Bytes.of("move"), GrowOnlySet.TYPE);
 
+    /// The bucket with the positions of the new database.
+    public static final Bytes POSITIONS = Bytes.of("minidote:move");
+
     public static final Move NONE = new Move(List.of());
 
     public static final List<String> STATES = List.of("held", "filling", "moved");

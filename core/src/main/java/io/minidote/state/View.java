@@ -176,4 +176,21 @@ public record View(
     public Bucket bucket(Bytes bucket) {
         return objects.bucket(bucket, time);
     }
+
+    /// A clock that can be covered, for one that may name updates beyond the cut of a forgotten
+    /// replica. If these have been reissued or listed, the clock of this view takes their place.
+    public VectorClock withReissues(VectorClock wanted) {
+        if (membership.reissued().isEmpty()) {
+            return wanted; // nearly always
+        }
+        var result = wanted;
+        for (var reissued : membership.reissued().entrySet()) {
+            var origin = reissued.getKey();
+            var counter = wanted.get(origin);
+            if (counter > clock.get(origin) && counter <= reissued.getValue()) {
+                result = result.cutTo(origin, 0).join(clock);
+            }
+        }
+        return result;
+    }
 }

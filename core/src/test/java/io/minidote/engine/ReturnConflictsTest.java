@@ -11,14 +11,21 @@ import io.minidote.crdt.Field;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
+import io.minidote.move.MoveIntent;
+import io.minidote.move.MoveStep;
 import io.minidote.replica.Change;
 import io.minidote.replica.Intent;
+import io.minidote.replica.Response;
 import io.minidote.state.Location;
+import io.minidote.state.Move;
+import io.minidote.state.MoveFact.Phase;
 import io.minidote.state.View;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// A forgotten node has changed content that the cluster has removed or changed meanwhile.
 class ReturnConflictsTest {
@@ -148,6 +155,31 @@ class ReturnConflictsTest {
                 .hasSize(100)
                 .containsOnly("it has lost against a concurrent assignment");
         assertThat(successor.takeCreated()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CANCELLED", "MOVED"})
+    void anUpdateWaitsWhileAMoveHoldsTheWritesAndIsListedAfterTheMove(Phase end) {
+        cut();
+        write("c", INCR);
+        var successor = comeBack();
+        move(Phase.PREPARED);
+        move(Phase.HELD);
+
+        assertThat(successor.reissueAll(updates)).isEqualTo(new Response.Loading(Move.HELD));
+        move(end);
+        successor.reissueAll(updates);
+
+        assertThat(successor.listed).isEqualTo(end == Phase.MOVED ? updates : List.of());
+        assertThat(view().read(KEY.string()).exists()).isEqualTo(end != Phase.MOVED);
+    }
+
+    private void move(Phase phase) {
+        var shards = List.of("new", "host", "1", "0", "16383");
+        var step = new MoveStep(1, "id", phase, phase == Phase.MOVED ? shards : List.of());
+        cluster.machine("a").update(VectorClock.EMPTY, new MoveIntent(step));
+        cluster.settle();
+        assertThat(view().move().phase()).isEqualTo(phase);
     }
 
     private static Change<?, ?, ?> assign(long value) {

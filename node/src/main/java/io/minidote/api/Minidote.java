@@ -362,7 +362,7 @@ public final class Minidote extends Database implements AutoCloseable {
     View view(VectorClock clock) {
         var isCurrent = node.serving() instanceof Serving.Yes && !node.failover().isCatchingUp();
         var newest = node.view().at(node::now);
-        return isCurrent && newest.clock().covers(clock)
+        return isCurrent && newest.clock().covers(newest.withReissues(clock))
                 ? newest
                 : covered(askToCover(clock).join());
     }

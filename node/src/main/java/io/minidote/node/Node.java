@@ -290,7 +290,9 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     @Override
     public void await(VectorClock atLeast, Instant deadline, Consumer<Response> answer) {
         check(atLeast, deadline, answer);
-        ask(answer, id -> new Input.Await(id, atLeast, clock.deadline(deadline)));
+        ask(
+                answer,
+                id -> new Input.Await(id, view().withReissues(atLeast), clock.deadline(deadline)));
     }
 
     @Override
@@ -299,7 +301,14 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         NullCheck.of(clock, "clock");
         NullCheck.of(deadline, "deadline");
         NullCheck.of(answer, "answer");
-        ask(answer, id -> new Input.Acknowledge(id, clock, members, this.clock.deadline(deadline)));
+        ask(
+                answer,
+                id ->
+                        new Input.Acknowledge(
+                                id,
+                                view().withReissues(clock),
+                                members,
+                                this.clock.deadline(deadline)));
     }
 
     @Override
@@ -341,7 +350,12 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         NullCheck.of(intent, "intent");
         check(atLeast, deadline, answer);
         var call = new PendingCall(answer, intent.facts().bytes(), System.nanoTime());
-        var input = new Input.Update(call, atLeast, clock.deadline(deadline), guarded(intent));
+        var input =
+                new Input.Update(
+                        call,
+                        view().withReissues(atLeast),
+                        clock.deadline(deadline),
+                        guarded(intent));
         RequestQueue.update(runtime, call, answer, input);
     }
 
@@ -351,7 +365,12 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         NullCheck.of(intent, "intent");
         check(atLeast, deadline, answer);
         var call = new PendingCall(answer, intent.facts().bytes(), 0, true);
-        var input = new Input.Update(call, atLeast, clock.deadline(deadline), guarded(intent));
+        var input =
+                new Input.Update(
+                        call,
+                        view().withReissues(atLeast),
+                        clock.deadline(deadline),
+                        guarded(intent));
         RequestQueue.update(runtime, call, answer, input);
         return () -> ifStarted(here -> here.loop.tell(new Input.GiveUp(call)));
     }
@@ -365,7 +384,9 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         var copy = NullCheck.copy(commands, "commands");
         check(atLeast, deadline, answer);
         var call = new PendingCall(answer, Weighed.list(copy), System.nanoTime());
-        var input = new Input.Strong(call, atLeast, clock.deadline(deadline), copy);
+        var input =
+                new Input.Strong(
+                        call, view().withReissues(atLeast), clock.deadline(deadline), copy);
         RequestQueue.update(runtime, call, answer, input);
     }
 
@@ -440,7 +461,9 @@ public final class Node implements ReplicaAccess, AutoCloseable {
     @Override
     public void open(VectorClock atLeast, Instant deadline, Consumer<Response> answer) {
         check(atLeast, deadline, answer);
-        ask(answer, id -> new Input.Open(id, atLeast, clock.deadline(deadline)));
+        ask(
+                answer,
+                id -> new Input.Open(id, view().withReissues(atLeast), clock.deadline(deadline)));
     }
 
     @Override
@@ -503,7 +526,9 @@ public final class Node implements ReplicaAccess, AutoCloseable {
         check(atLeast, deadline, answer);
         var call = new PendingCall(answer, batch.bytes(), System.nanoTime());
         var guarded = new GuardedBatch(batch, shards());
-        var input = new Input.Updates(call, atLeast, clock.deadline(deadline), guarded);
+        var input =
+                new Input.Updates(
+                        call, view().withReissues(atLeast), clock.deadline(deadline), guarded);
         RequestQueue.update(runtime, call, answer, input);
     }
 

@@ -1,5 +1,6 @@
 package io.minidote.node;
 
+import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.Dot;
@@ -56,6 +57,9 @@ final class SkippedChangesFile implements Closeable {
 
     /// An entry prints changes up to this many bytes together, and all [#SHORT] ones.
     private static final int MOST_PRINTED = 1 << 20;
+
+    /// The bucket with password hashes and signing keys. Its changes are not printed.
+    private static final Bytes SECRETS = Bytes.of("minidote:users");
 
     /// Also the part of a line that is read again.
     private static final int SHORT = 1 << 10;
@@ -207,7 +211,7 @@ final class SkippedChangesFile implements Closeable {
                     "%s %s: %s"
                             .formatted(
                                     effect.key(),
-                                    isPrinted
+                                    isPrinted && !effect.key().bucket().equals(SECRETS)
                                             ? effect.effect()
                                             : "(a change of " + bytes + " bytes)",
                                     reason);

@@ -5,7 +5,10 @@ import static io.minidote.runtime.NodeLog.LOG;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.Key;
+import io.minidote.membership.Bans;
 import io.minidote.membership.CommonPast;
+import io.minidote.membership.LevelHold;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.Upgrade;
 import io.minidote.memory.MemoryGuard;
@@ -17,8 +20,11 @@ import io.minidote.replica.Response;
 import io.minidote.runtime.ArchivedWrites;
 import io.minidote.runtime.Divergence;
 import io.minidote.state.ArchivedKeys;
+import io.minidote.state.Move;
+import io.minidote.state.StrongKeys;
 import io.minidote.storage.ArchivedLog;
 import io.minidote.storage.NodeStorage;
+import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Sections;
 import io.minidote.transaction.Transaction;
@@ -36,6 +42,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
 
 /// Reissues the updates of a forgotten replica that no other replica has.
 ///
@@ -64,6 +71,13 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
 
     private static final String UNDECIDED =
             "the disk was a copy, and the cluster may have this change from its original";
+
+    private static final String COMMAND =
+            "it is a command of an operator; give it again if it is still needed";
+
+    /// The keys that such commands change. All other reserved keys describe the forgotten replica.
+    private static final List<Key<?, ?, ?>> OF_COMMANDS =
+            List.of(Move.KEY, Bans.KEY, LevelHold.KEY, StrongKeys.KEY);
 
     private final NodeStorage storage;
     private final NodeRuntime replica;
@@ -210,7 +224,7 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                         created,
                         before);
         var from = log.read(origin, reading::next);
-        reading.flush();
+        reading.finish();
         if (from <= cut + 1) {
             return reading.last;
         }
@@ -343,6 +357,9 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
 
         private final Map<ReplicaId, List<ReplicaId>> since = new HashMap<>();
 
+        /// The latest transaction after the cut.
+        private @Nullable Tagged<Transaction> latest;
+
         private ReissueProgress last;
 
         /// @param by the replica that reissues its updates
@@ -369,6 +386,7 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
             if (whole.first().counter() <= common.certain()) {
                 return;
             }
+            latest = whole;
             try {
                 if (batchBytes + frameBytes > BATCH_BYTES) {
                     flush();
@@ -400,7 +418,10 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         /// Earlier releases have listed single changes, so the rest of an update may be open.
         private void nextSection(Tagged<Transaction> section) throws IOException {
             var named = divergence.map(point -> point.renamed(section)).orElse(section);
-            var changes = named.payload().only(effect -> !Upgrade.isAnnouncement(effect.key()));
+            var changes =
+                    named.payload()
+                            .only(effect ->
+                                    !Upgrade.isAnnouncement(effect.key()) || isCommand(effect));
             var update =
                     named.with(
                             changes.only(
@@ -412,6 +433,8 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                 unsent.close();
             } else if (update.first().counter() <= common.possible()) {
                 store(new Remark(unsent, new TreeMap<>(Map.of(0, UNDECIDED)), true));
+            } else if (update.payload().effects().stream().anyMatch(UpdateReissuer::isCommand)) {
+                store(new Remark(unsent, new TreeMap<>(Map.of(0, COMMAND)), true));
             }
         }
 
@@ -433,8 +456,20 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
             remark.markStored();
         }
 
+        /// Handles the rest. If the last event is not reissued, an empty update takes its place. So
+        /// the members can accept each clock that the forgotten replica has given to a client.
+        void finish() throws IOException, InterruptedException {
+            if (latest != null && divergence.isEmpty()) {
+                var dot = latest.last();
+                var before = latest.after().with(dot.replica(), dot.counter() - 1);
+                Transaction empty = new Transaction.Changes(List.of());
+                var _ = add(new Tagged<>(dot, 1, before, before, latest.time(), empty), empty);
+            }
+            flush();
+        }
+
         /// Reissues or lists all updates of the batch.
-        void flush() throws IOException, InterruptedException {
+        private void flush() throws IOException, InterruptedException {
             while (!batch.isEmpty()) {
                 notes.sync();
                 switch (ask()) {
@@ -488,6 +523,10 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                 }
             }
         }
+    }
+
+    private static boolean isCommand(Effect<?, ?, ?> effect) {
+        return OF_COMMANDS.contains(effect.key());
     }
 
     private void logProgress(ReissueProgress now, long left) {

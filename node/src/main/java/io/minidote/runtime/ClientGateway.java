@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 
 /// The clients' side of the loop: the view that they read, whether they are served, and the
@@ -45,7 +46,7 @@ public final class ClientGateway {
     /// A moment at which the node began to serve, with the search indexes that it had then.
     public record Opening(long number, List<StoredIndex> indexes) {}
 
-    private final CompletableFuture<Void> served = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> served = new CompletableFuture<>();
 
     /// The head of the list of requests that wait for longer than a turn. A set would need the hash
     /// of each. Only the thread that takes a turn uses it.
@@ -106,7 +107,7 @@ public final class ClientGateway {
         return opening;
     }
 
-    /// Completes when clients are served for the first time.
+    /// Completes when clients are served. Each further time without service has a new one.
     public CompletableFuture<Void> served() {
         return served;
     }
@@ -158,6 +159,9 @@ public final class ClientGateway {
     }
 
     void shut(String progress) {
+        if (served.state() == Future.State.SUCCESS) {
+            served = new CompletableFuture<>();
+        }
         serving = new Serving.NotYet(progress);
     }
 

@@ -18,12 +18,16 @@ import io.minidote.codec.FrameCodec;
 import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Upgrade;
+import io.minidote.move.MoveStep;
 import io.minidote.node.report.ReissueProgress;
 import io.minidote.replica.Change;
 import io.minidote.replica.Response;
+import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
+import io.minidote.state.Move;
 import io.minidote.storage.DataDirectory;
 import io.minidote.transaction.Transaction;
 import java.io.IOException;
@@ -170,7 +174,7 @@ class ReturnTest {
 
             await().atMost(LONG).ignoreExceptions().until(() -> !notes(nodes, before).isEmpty());
             await().atMost(LONG).until(() -> a.view().clock().covers(again.view().clock()));
-            assertThat(a.view().read(total).value()).isEqualTo(Bytes.of(sales / 10 * 9));
+            assertThat(a.view().read(total).value()).isEqualTo(Bytes.of(sales / 10 * 9L));
             assertThat(a.view().read(latest).value()).isEqualTo(Bytes.of("sale " + sales));
             assertThat(a.view().read(owner).value()).isEqualTo(Bytes.of("newer"));
             assertThat(notes(nodes, before).lines().filter(line -> line.contains("has lost")))
@@ -178,6 +182,50 @@ class ReturnTest {
             assertThat(notes(nodes, before)).containsOnlyOnce("created.txt");
             assertThat(aside(nodes, before).resolve("created.txt"))
                     .hasContent("bucket/owner\nbucket/total\nbucket/latest");
+        }
+    }
+
+    @Test
+    void commandsOfAnOperatorAndBatchesOfAnImportAreListedAndSecretsAreNotPrinted()
+            throws IOException {
+        var position = new LastWriterWinsRegister.Operation.Assign(Bytes.of("17"));
+        var user = new Key<>(Bytes.of("minidote:users"), Bytes.of("ann"), StringValue.TYPE);
+        try (var nodes = new Nodes(folder, "a", "b", "c").openAll()) {
+            var c = nodes.get("c");
+            var before = c.storage().replica();
+            cutOff(nodes);
+            for (var bucket : List.of(ExpiryHold.KEY.bucket(), Move.POSITIONS)) {
+                var key = new Key<>(bucket, Bytes.of("position"), LastWriterWinsRegister.TYPE);
+                Nodes.update(
+                        c,
+                        VectorClock.EMPTY,
+                        Nodes.add("imported"),
+                        assign(user, "secret"),
+                        new Change<>(key, position));
+            }
+            added(c, "written");
+            Nodes.run(c, VectorClock.EMPTY, MoveStep.readOnly(true));
+            var seen = c.view().clock();
+            forget(nodes);
+
+            var again = nodes.open("c");
+
+            await().atMost(LONG).ignoreExceptions().until(() -> !notes(nodes, before).isEmpty());
+            assertThat(elements(again)).containsExactly("written");
+            assertThat(notes(nodes, before))
+                    .contains("it belongs to an import or a move", "minidote:users/ann")
+                    .containsOnlyOnce("it is a command of an operator")
+                    .contains("1 changes were replayed, 7 are listed")
+                    .doesNotContain("secret");
+            // The clock of a client ends with a listed update.
+            assertThat(Nodes.update(again, seen, Nodes.add("later")))
+                    .isInstanceOf(Response.Updated.class);
+            assertThat(
+                            Nodes.update(
+                                    again,
+                                    seen.with(before, seen.get(before) + 100),
+                                    Nodes.add("no")))
+                    .isInstanceOf(Response.Refused.class);
         }
     }
 
@@ -403,7 +451,8 @@ class ReturnTest {
                 .map(FrameCodec::readAlone)
                 .filter(read ->
                         read instanceof Decoded.Value<Tagged<Transaction>>(var tagged)
-                                && tagged.payload() instanceof Transaction.Reissued)
+                                && tagged.payload() instanceof Transaction.Reissued reissue
+                                && !reissue.effects().isEmpty())
                 .count();
     }
 

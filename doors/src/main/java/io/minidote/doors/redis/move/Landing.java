@@ -49,7 +49,7 @@ final class Landing {
     record Position(String feed, long number, List<Location> again) {
 
         static Stored stored(Bytes source) {
-            return new Stored(MovedKeys.POSITIONS, source);
+            return new Stored(Move.POSITIONS, source);
         }
 
         static Position of(Bytes stored) {

@@ -16,6 +16,7 @@ import io.minidote.membership.Upgrade;
 import io.minidote.shard.Slots;
 import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
+import io.minidote.state.Move;
 import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -25,12 +26,9 @@ import java.util.Set;
 /// The way that each key takes in a move, and its value as cargo.
 final class MovedKeys {
 
-    /// Has the positions of the new database.
-    static final Bytes POSITIONS = Bytes.of("minidote:move");
-
     /// The buckets that describe a cluster, and not its data.
     private static final Set<Bytes> STAYING =
-            Set.of(Upgrade.BUCKET, ExpiryHold.KEY.bucket(), POSITIONS);
+            Set.of(Upgrade.BUCKET, ExpiryHold.KEY.bucket(), Move.POSITIONS);
 
     private MovedKeys() {}
 

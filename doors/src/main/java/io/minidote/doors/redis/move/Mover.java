@@ -211,7 +211,7 @@ final class Mover {
                         phase == Phase.SEALED ? List.of() : words);
         var ended = new ArrayList<Bytes>();
         if (phase == Phase.ARRIVED || phase == Phase.CANCELLED) {
-            view.forEachKey(MovedKeys.POSITIONS, ended::add);
+            view.forEachKey(Move.POSITIONS, ended::add);
         }
         replies.update(writing -> {
             var outcome = step.on(writing);

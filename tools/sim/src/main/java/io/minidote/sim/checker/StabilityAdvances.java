@@ -15,7 +15,9 @@ import java.util.Map;
 ///
 /// A replica is excused at its first visit if it lacks an update that another present node has. A
 /// report counts only after the updates in its clock. A new replica asks seldom for relayed reports
-/// until it has listened for its peers, so all recent ones may name the missing update.
+/// until it has listened for its peers, so all recent ones may name the missing update. An update
+/// that it has not published counts as missing: a status in the step that delivers it has the
+/// stable events of the step before.
 final class StabilityAdvances extends Checker {
 
     /// The events that each replica had at its latest visit.
@@ -49,6 +51,6 @@ final class StabilityAdvances extends Checker {
     private boolean isNewAndBehind(Status status, List<Status> present) {
         return !had.containsKey(status.self())
                 && present.stream()
-                        .anyMatch(other -> !status.delivered().covers(other.delivered()));
+                        .anyMatch(other -> !status.persisted().covers(other.delivered()));
     }
 }
