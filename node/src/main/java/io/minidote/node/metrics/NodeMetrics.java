@@ -204,12 +204,10 @@ public final class NodeMetrics {
                 "minidote_strong_patterns_waiting",
                 "Patterns of strong keys that are not in force yet.",
                 strong.rules().stream().filter(rule -> !rule.isInForce()).count());
-        if (!replica.membership().isEdge(replica.self())) { // an edge knows no voters
-            metrics.gauge(
-                    "minidote_strong_quorum",
-                    "1 while this node knows a leader, reaches a majority of the voters, and advises no restart, else 0.",
-                    strong.hasQuorum());
-        }
+        metrics.gauge(
+                "minidote_strong_quorum",
+                "1 while this node knows a leader, reaches a majority of the voters, and advises no restart, else 0.",
+                strong.hasQuorum());
         metrics.gauge(
                 "minidote_strong_leader",
                 "1 while this node leads the voters, else 0.",
