@@ -21,6 +21,7 @@ import java.util.function.Predicate;
 /// Looked at while one clock is hours wrong: the timestamps of new transactions, and the time of
 /// views. A clock that is the only one among its members is their majority, and ends these checks.
 /// An edge has the time of its uplink, so it is excused while that has given it a wrong one.
+/// Otherwise it never goes back behind the floor that it has stored, even if its clock does.
 ///
 /// Looked at when all clocks are right again: the time by which the newest view of each replica
 /// hides what has expired. A key that is to expire later than now would be gone by a view that is
@@ -42,6 +43,7 @@ final class RightTime extends Checker {
     /// another replica may have only times of the wrong clock, which then looks right.
     private final Set<ReplicaId> dated = new TreeSet<>();
 
+    private final Map<ReplicaId, Instant> floors = new TreeMap<>();
     private final MisledEdges misledEdges = new MisledEdges();
     private Optional<String> wrong = Optional.empty();
     private Instant now = Instant.EPOCH;
@@ -53,11 +55,17 @@ final class RightTime extends Checker {
     @Override
     public void on(Event event) {
         misledEdges.on(event);
+        if (event instanceof Event.Appended(var at, var tagged) && tagged.first().replica().equals(at)) {
+            compareWithFloor(at, tagged.time().instant());
+        }
         switch (event) {
             case Event.Stepped stepped -> now = stepped.clock();
             case Event.Started start -> agreed.remove(start.at());
             case Event.OnlyWrongClock(var node) ->
                     wrong = Optional.of(node).filter(it -> !isAlone(it));
+            case Event.TimeFloorStored(var at, var floor) -> floors.put(at, floor);
+            case Event.Lost(var at, _) -> floors.remove(at);
+            case Event.Damaged(var at, _) -> floors.remove(at);
             case Event.ClockHoursWrong _ -> wrong = Optional.empty();
             case Event.Sent(var at, var envelope) ->
                     WrongClocksLeaveNoTrace.timeIn(envelope.message())
@@ -108,6 +116,18 @@ final class RightTime extends Checker {
                     view.time(),
                     now,
                     wrong.orElseThrow());
+        }
+    }
+
+    private void compareWithFloor(ReplicaId edge, Instant time) {
+        var floor = floors.get(edge);
+        if (floor != null && isRight(floor) && !misledEdges.contains(edge)) {
+            check(
+                    time.isAfter(floor) || isRight(time),
+                    "the edge %s has stored the floor %s, and has the time %s",
+                    edge,
+                    floor,
+                    time);
         }
     }
 
