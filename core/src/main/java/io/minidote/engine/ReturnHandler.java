@@ -29,7 +29,7 @@ final class ReturnHandler {
 
     private Map<ReplicaId, Long> reissued = Collections.emptyMap();
     private Optional<Instant> progressAt = Optional.empty();
-    private Optional<String> told = Optional.empty();
+    private Action.Returning told = Action.Returning.READY;
 
     ReturnHandler(ReplicaContext context, RemovalWait removalWait, ReissueFloor floor) {
         this.floor = floor;
@@ -53,7 +53,7 @@ final class ReturnHandler {
     }
 
     boolean isIdle() {
-        return told.isEmpty() && !floor.isHeld();
+        return told.obstacle().isEmpty() && !floor.isHeld();
     }
 
     /// Follows the published view, and tells the node each change of its readiness.
@@ -65,10 +65,11 @@ final class ReturnHandler {
                 context.lifecycle.reissuing(false);
             }
         }
-        var obstacle = lacksWrites ? Optional.of(lackOfWrites()) : removalWait.obstacle();
-        if (!obstacle.equals(told)) {
-            told = obstacle;
-            context.outbox.emit(new Action.Returning(obstacle));
+        var removal = removalWait.obstacle();
+        var obstacle = lacksWrites ? Optional.of(lackOfWrites()) : removal;
+        if (!obstacle.equals(told.obstacle()) || removal.isPresent() != told.isForgotten()) {
+            told = new Action.Returning(obstacle, removal.isPresent());
+            context.outbox.emit(told);
         }
     }
 

@@ -171,7 +171,12 @@ public sealed interface Action {
 
     /// The node is not ready, because it was forgotten or lacks its archived writes; or it is ready
     /// again. Comes after each change.
-    record Returning(Optional<String> obstacle) implements OfFailover {}
+    ///
+    /// @param isForgotten whether this replica waits for the end of its own removal. A hub then
+    ///   sends its edges away, because that removal needs their reports at another hub
+    record Returning(Optional<String> obstacle, boolean isForgotten) implements OfFailover {
+        public static final Returning READY = new Returning(Optional.empty(), false);
+    }
 
     /// Closes the connections up to this age: a member has returned, and they may belong there.
     record HandBack(String member, Duration age) implements OfFailover {}

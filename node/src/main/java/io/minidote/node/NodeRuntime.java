@@ -62,6 +62,7 @@ final class NodeRuntime implements AutoCloseable {
     private final Thread thread;
     final EarlierViews earlierViews;
     final Readiness readiness;
+    final FailoverGate failover;
     private final PeerReceiver receiver;
 
     /// Whether [#close] was called.
@@ -86,6 +87,7 @@ final class NodeRuntime implements AutoCloseable {
         name = configuration.get(Setting.NODE_NAME);
         this.storage = storage;
         this.clock = clock;
+        this.failover = failover;
         this.subscribers = subscribers;
         shard = configuration.shards().map(map -> new OwnShard(map, this, getsShardReports));
         var knownPeers = new KnownPeers(storage.folder());

@@ -238,6 +238,9 @@ final class PeerReceiver implements Link.Receiver {
         if (membership.leaving().containsKey(node.storage.replica())) {
             return Optional.of("is leaving the cluster");
         }
+        if (node.failover.isForgotten()) {
+            return Optional.of("was forgotten");
+        }
         return node.isComplete() ? Optional.empty() : Optional.of("is loading");
     }
 

@@ -58,7 +58,7 @@ public final class FailoverGate implements Failover {
     private volatile @Nullable Started started;
     private volatile boolean hasMembers;
     private volatile Action.Admit admit = new Action.Admit(false, false);
-    private volatile Optional<String> returning = Optional.empty();
+    private volatile Action.Returning returning = Action.Returning.READY;
     private volatile StallRecovery recovery = StallRecovery.over(System.nanoTime());
 
     /// A stall that the replica has not been told.
@@ -104,7 +104,12 @@ public final class FailoverGate implements Failover {
 
     /// Why the node is not ready after it was forgotten.
     public Optional<String> returning() {
-        return returning;
+        return returning.obstacle();
+    }
+
+    /// Whether the replica waits for the end of its own removal.
+    public boolean isForgotten() {
+        return returning.isForgotten();
     }
 
     /// Whether clients are served during a long catch-up that still advances.
@@ -409,7 +414,7 @@ public final class FailoverGate implements Failover {
                 expiredCatchUps.incrementAndGet();
                 LOG.warn("serving clients without having caught up: {}", why);
             }
-            case Action.Returning(var obstacle) -> returning = obstacle;
+            case Action.Returning changed -> returning = changed;
             case Action.DrainExpired(var why) -> drainExpired(why);
             case Action.HoldClients(var isWanted) when isWanted -> holdForMerge(replica);
             case Action.HoldClients _ -> releaseMergeHold();

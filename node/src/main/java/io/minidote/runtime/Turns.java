@@ -164,7 +164,7 @@ final class Turns {
         inputs.add(new Input.Expelled(toldExpelled));
         ReportsWriter.find(node.storage.log()).ifPresent(inputs::add);
         ReportsWriter.findTimeFloor(node.storage.log()).ifPresent(inputs::add);
-        node.failover.perform(new Action.Returning(Optional.empty()), node::tell);
+        node.failover.perform(Action.Returning.READY, node::tell);
         archived.addFirst(inputs);
         holdFile.find(node.storage).ifPresent(inputs::add);
         node.transfers.find().ifPresent(inputs::add);

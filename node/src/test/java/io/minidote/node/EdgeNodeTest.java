@@ -208,6 +208,39 @@ class EdgeNodeTest {
         assertThat(x.eviction().refusal(EvictionPolicy.ALLKEYS_LRU)).isPresent();
     }
 
+    /// The removal of c needs the report of the edge, and c waits for that removal.
+    @Test
+    void edgeLeavesAHubThatWasForgotten() throws IOException {
+        var hubs =
+                List.of(
+                        new PeerAddress("a", "127.0.0.1", 7801),
+                        new PeerAddress("c", "127.0.0.1", 7803));
+        var a = Node.open(hub().with(Setting.NODES, hubs), network);
+        opened.add(a);
+        var c =
+                open(
+                        hub().with(Setting.NODES, hubs)
+                                .with(Setting.PEER_PORT, 7803)
+                                .with(Setting.NODE_NAME, "c")
+                                .with(Setting.DATA_DIR, folder.resolve("c")));
+        var x = open(edge().with(Setting.NODES, hubs));
+        var forgotten = c.storage().replica();
+        told(x, "cut", "a");
+        added(c, "first");
+        awaitElements(x, "first");
+        told(c, "cut", "a");
+        added(c, "second");
+        await().atMost(LONG)
+                .until(() ->
+                        Nodes.ask(a, "forget", "c", "--force")
+                                instanceof Administration.Answer.Told);
+
+        told(x, "heal", "a");
+        told(c, "heal", "a");
+        await().atMost(LONG).until(() -> a.view().membership().retired().containsKey(forgotten));
+        awaitElements(a, "first", "second");
+    }
+
     @Test
     void dataOfAnotherRoleNeedsANewReplica() throws IOException {
         var a = open(hub());

@@ -339,6 +339,7 @@ final class Network {
         public List<String> servingHubs() {
             return nodes.values().stream()
                     .filter(it -> !it.isEdge() && it.published().membership().remains(it.self()))
+                    .filter(it -> !it.awaitsItsRemoval())
                     .map(SimulatedNode::name)
                     .toList();
         }

@@ -124,6 +124,9 @@ final class RunningNode {
     /// Whether the latest status shows an interrupted state transfer.
     boolean awaitsDonor;
 
+    /// Whether the replica waits for the end of its own removal.
+    boolean isForgotten;
+
     private boolean wakeScheduled;
     private int ticks;
     private boolean syncScheduled;
@@ -587,7 +590,8 @@ final class RunningNode {
                 later(chance.between(50, 10_000), () -> take(new Input.Drafted(slice)));
             }
             case Action.ToGroup order -> group.orElseThrow().perform(order);
-            case Action.Returning(var obstacle) -> {
+            case Action.Returning(var obstacle, var awaitsRemoval) -> {
+                isForgotten = awaitsRemoval;
                 trace("returns", obstacle, 0);
                 run.tell(new Event.ReadinessChanged(self, obstacle.isEmpty()));
             }

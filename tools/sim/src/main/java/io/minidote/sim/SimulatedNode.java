@@ -747,6 +747,10 @@ final class SimulatedNode {
                 });
     }
 
+    boolean awaitsItsRemoval() {
+        return running.filter(it -> it.isForgotten).isPresent();
+    }
+
     boolean awaitsDonor() {
         return running.filter(it -> it.awaitsDonor).isPresent();
     }
