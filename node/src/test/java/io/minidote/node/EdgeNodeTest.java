@@ -219,9 +219,9 @@ class EdgeNodeTest {
         opened.add(a);
         var c =
                 open(
-                        hub().with(Setting.NODES, hubs)
-                                .with(Setting.PEER_PORT, 7803)
+                        hub().with(Setting.PEER_PORT, 7803)
                                 .with(Setting.NODE_NAME, "c")
+                                .with(Setting.NODES, hubs)
                                 .with(Setting.DATA_DIR, folder.resolve("c")));
         var x = open(edge().with(Setting.NODES, hubs));
         var forgotten = c.storage().replica();
