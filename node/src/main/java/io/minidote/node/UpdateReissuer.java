@@ -23,6 +23,7 @@ import io.minidote.state.ArchivedKeys;
 import io.minidote.state.Move;
 import io.minidote.state.StrongKeys;
 import io.minidote.storage.ArchivedLog;
+import io.minidote.storage.DiskFull;
 import io.minidote.storage.NodeStorage;
 import io.minidote.transaction.Effect;
 import io.minidote.transaction.ReissuedDots;
@@ -132,7 +133,7 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
     public void run() {
         try {
             while (true) {
-                reissueDespiteFullHeap(waiting.take());
+                reissueDespiteShortages(waiting.take());
             }
         } catch (InterruptedException | InterruptedIOException _) {
             // The node stops. The next start continues.
@@ -142,13 +143,18 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
     }
 
     /// Each attempt continues as the next start would.
-    private void reissueDespiteFullHeap(ReplicaId of) throws IOException, InterruptedException {
+    private void reissueDespiteShortages(ReplicaId of) throws IOException, InterruptedException {
         while (true) {
             try {
                 reissueArchived(of);
                 return;
             } catch (OutOfMemoryError _) {
                 Thread.sleep(1_000);
+            } catch (DiskFull | UncheckedIOException failed) {
+                if (!(failed instanceof DiskFull || failed.getCause() instanceof DiskFull)) {
+                    throw failed;
+                }
+                await("room on the disk", of);
             }
         }
     }
@@ -542,11 +548,13 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
     }
 
     private void awaitMemory(Tagged<Transaction> update) throws InterruptedException {
+        await("memory; remove data, or raise memory.max or memory.total", update.first().replica());
+    }
+
+    private void await(String resource, ReplicaId of) throws InterruptedException {
         if (System.nanoTime() - nextWarning >= 0) {
             nextWarning = System.nanoTime() + WARN_EVERY.toNanos();
-            LOG.warn(
-                    "the updates that only {} had wait for memory; remove data, or raise memory.max or memory.total",
-                    update.first().replica());
+            LOG.warn("the updates that only {} had wait for {}", of, resource);
         }
         Thread.sleep(RETRY_WHEN_FULL);
     }
