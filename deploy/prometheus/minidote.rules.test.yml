@@ -306,17 +306,21 @@ tests:
               summary: 'Writes at c keep missing write.timeout'
               description: 'Their clients get no result. The link to another node, or the disk there, is too slow.'
 
-  # The hub a is filling up, b has room, and the edge shop3 is offline itself.
+  # The hub a is filling up, b has room, shop2 has only just gone, and the edge shop3 is offline itself.
   - interval: 1m
     input_series:
       - series: 'minidote_edge_held_back_updates{job="minidote", instance="a", edge="shop1"}'
         values: '1000000x40'
       - series: 'minidote_edge_held_back_updates{job="minidote", instance="a", edge="shop2"}'
         values: '1000x40'
+      - series: 'minidote_edge_contact_seconds{job="minidote", instance="a", edge="shop1"}'
+        values: '7200+60x40'
+      - series: 'minidote_edge_contact_seconds{job="minidote", instance="a", edge="shop2"}'
+        values: '0+60x40'
       - series: 'minidote_edge_held_back_updates{job="minidote", instance="b", edge="shop1"}'
         values: '1000000x40'
       - series: 'minidote_memory_bytes{job="minidote", instance="a", kind="data"}'
-        values: '600000000x40'
+        values: '750000000x40'
       - series: 'minidote_memory_bytes{job="minidote", instance="b", kind="data"}'
         values: '100000000x40'
       - series: 'minidote_memory_max_bytes{job="minidote", instance="a"}'
@@ -337,12 +341,12 @@ tests:
         values: '90000x40'
     alert_rule_test:
       - eval_time: 35m
-        alertname: MinidoteEdgeHoldsMemory
+        alertname: MinidoteEdgesHoldMemory
         exp_alerts:
-          - exp_labels: {severity: warning, job: minidote, instance: a, edge: shop1}
+          - exp_labels: {severity: warning, job: minidote, instance: a}
             exp_annotations:
-              summary: 'The offline edge shop1 keeps a from freeing memory'
-              description: 'Removed data stays in memory until the edge returns. Bring it online, forget it, or give the hubs more memory.'
+              summary: 'a is filling up, and keeps removed data for offline edges: 1'
+              description: 'Removed data that an edge knows stays in memory until it returns. minidote status names the edges. Bring them online, forget them, or add memory.'
       - eval_time: 35m
         alertname: MinidoteStrongNoQuorum
       - eval_time: 35m

@@ -149,16 +149,15 @@ groups:
           summary: 'The data of {{ $labels.instance }} takes {{ $value | humanizePercentage }} of memory.max'
           description: 'Beyond it updates are refused. Remove data, or give the node more memory.'
 
-      # An update leaves up to about 300 bytes of metadata, plus a removed value. So this is an estimate, which the real use confirms.
-      - alert: MinidoteEdgeHoldsMemory
+      - alert: MinidoteEdgesHoldMemory
         expr: >
-          minidote_edge_held_back_updates * 300 / ignoring(edge) group_left minidote_memory_max_bytes > 0.1
-          and ignoring(edge, kind) minidote_memory_bytes{kind="data"} / ignoring(kind) minidote_memory_max_bytes > 0.5
-        for: 30m
+          count without (edge) (minidote_edge_held_back_updates > 0 unless minidote_edge_contact_seconds < 3600)
+          and minidote_memory_bytes{kind="data"} / ignoring(kind) minidote_memory_max_bytes > 0.7
+        for: 10m
         labels: {severity: warning}
         annotations:
-          summary: 'The offline edge {{ $labels.edge }} keeps {{ $labels.instance }} from freeing memory'
-          description: 'Removed data stays in memory until the edge returns. Bring it online, forget it, or give the hubs more memory.'
+          summary: '{{ $labels.instance }} is filling up, and keeps removed data for offline edges: {{ $value }}'
+          description: 'Removed data that an edge knows stays in memory until it returns. minidote status names the edges. Bring them online, forget them, or add memory.'
 
       - alert: MinidoteEvictionPoliciesDiffer
         expr: minidote_differing_eviction_policies > 0
