@@ -127,6 +127,7 @@ final class RunningNode {
     /// Whether the replica waits for the end of its own removal.
     boolean isForgotten;
 
+    private boolean hasStepped;
     private boolean wakeScheduled;
     private int ticks;
     private boolean syncScheduled;
@@ -446,7 +447,12 @@ final class RunningNode {
         inputs.add(new Input.Room(room));
         node.process.moveUrgentTo(inputs);
         var updates = 0;
-        for (var most = chance.between(1, 30); most > 0 && !inbox.isEmpty(); most--) {
+        var most = chance.between(1, 30);
+        if (!hasStepped && writer.filter(BusyWriter::hasWork).isPresent()) {
+            most = inbox.size(); // as at a real node, no request overtakes the settings
+        }
+        hasStepped = true;
+        for (; most > 0 && !inbox.isEmpty(); most--) {
             var input = inbox.remove();
             inputs.add(input);
             if (input instanceof Input.Update) {

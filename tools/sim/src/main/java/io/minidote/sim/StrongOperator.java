@@ -151,12 +151,18 @@ final class StrongOperator {
     }
 
     /// No link reports the cuts of a chain, so a member behind one seems to pause. A node then
-    /// waits long for its turn to merge in place, and its calls need that state.
+    /// waits long for its turn to merge in place, and its calls need that state. The same holds for
+    /// a forgotten node, whose requests for a turn get no answer, and for the nodes behind it.
     private boolean awaitsMerge() {
-        return isChain
+        return (isChain || nodes.stream().anyMatch(this::isForgottenElsewhere))
                 && run.has(Feature.MERGES_IN_PLACE)
                 && nodes.stream()
                         .anyMatch(node -> !answered.contains(node.self()) && node.awaitsMerge());
+    }
+
+    private boolean isForgottenElsewhere(SimulatedNode node) {
+        return nodes.stream()
+                .anyMatch(other -> other.published().membership().isForgotten(node.self()));
     }
 
     /// A node keeps a part of a state for a while if a cut of the chain hides its donor. Meanwhile
