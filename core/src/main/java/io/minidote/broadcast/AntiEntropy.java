@@ -91,6 +91,9 @@ public final class AntiEntropy {
     private final Tails tails = new Tails();
     private boolean savesMemory;
 
+    /// Whether this hub has a connected edge, or has not logged all frames since it had one.
+    private boolean isCarrier;
+
     /// The last event of this replica that may be sent.
     private long persisted;
 
@@ -176,6 +179,7 @@ public final class AntiEntropy {
             known = new PeerExchange(from);
             peers.put(from, known);
             subscribe(known, Collections.singleton(self));
+            isCarrier |= edges.serves(from);
         }
         if (!known.connected) {
             known.connected = true;
@@ -317,9 +321,7 @@ public final class AntiEntropy {
     /// A transaction of another origin was taken in. It is forwarded before it is delivered:
     /// otherwise two entries would wait for each other at each dependency between their origins.
     public void taken(Frame frame) {
-        if (routes.arrived(frame)
-                || edges.hasCarriers()
-                || needed(frame.first().replica()) < frame.last()) {
+        if (routes.arrived(frame) || isCarrier || needed(frame.first().replica()) < frame.last()) {
             keep(OwnFrame.of(frame));
         }
     }
@@ -333,7 +335,7 @@ public final class AntiEntropy {
     public void published(VectorClock clock) {
         var before = logged;
         logged = clock;
-        if (before != clock && edges.hasCarriers()) {
+        if (before != clock && isCarrier) {
             var news = before.lacking(clock);
             peers.values().forEach(peer -> carry(peer, news));
             news.forEach((origin, _) -> dropAcknowledged(origin));
@@ -627,6 +629,7 @@ public final class AntiEntropy {
     public void tick(Instant now, VectorClock taken, boolean pulls) {
         this.now = now;
         routes.tick(now);
+        isCarrier = edges.servesAny() || isCarrier && !logged.covers(taken);
         for (var feed : feeds()) {
             var peer = feed.peer;
             if (peer.connected

@@ -61,6 +61,10 @@ public final class EdgeRoutes {
         return !isEdge && edges.contains(member);
     }
 
+    boolean servesAny() {
+        return hasCarriers() && peers.keySet().stream().anyMatch(edges::contains);
+    }
+
     /// The origins that a peer may subscribe to. Frames cross the link of an edge only after their
     /// delivery, so a subscription there is for the sender's own ones.
     Set<ReplicaId> allowed(ReplicaId peer, Set<ReplicaId> wanted) {

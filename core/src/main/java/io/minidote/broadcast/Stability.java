@@ -265,8 +265,8 @@ public final class Stability {
     /// Whether no member has reported progress since the last comparison: the usual case with many
     /// members.
     private boolean areCompared(Collection<ReplicaId> members) {
-        if (compared.size() != members.size()) {
-            return false;
+        if (compared == members || compared.size() != members.size()) {
+            return compared == members;
         }
         var before = compared.iterator();
         for (var member : members) {

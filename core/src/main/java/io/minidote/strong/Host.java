@@ -77,6 +77,11 @@ public final class Host {
         return context.state;
     }
 
+    /// See [ReplicaContext#memberList].
+    List<ReplicaId> members() {
+        return context.memberList();
+    }
+
     VectorClock delivered() {
         return context.delivered();
     }

@@ -112,7 +112,7 @@ public final class Rules {
     /// entries count that have seen it. An earlier group can add transactions until every member
     /// has confirmed its end. Until then the group has no report.
     public static Collection<ReplicaId> writers(Host host) {
-        var members = host.state().membership().members();
+        var members = host.members();
         var keys = host.state().strong();
         if (keys.epoch().isEmpty()) {
             return members;

@@ -199,7 +199,7 @@ public final class StateFetcher {
             } else if (earlier.step == Step.FOUND) {
                 earlier.step = Step.CHECKING;
                 open(earlier, true);
-            } else if (isOther && earlier.yields()) {
+            } else if (isOther && (earlier.yields() || staysAway(earlier.donor, donor))) {
                 fail(earlier, "the donor is silent, and %s is reachable".formatted(donor));
             }
         }
@@ -208,6 +208,14 @@ public final class StateFetcher {
             transit.measure(donor.name());
             ask(attempt(donor));
         }
+    }
+
+    /// Whether a silent donor is not worth a wait, although `next` is reachable. An edge keeps its
+    /// new uplink, and a hub waits for no edge.
+    private boolean staysAway(ReplicaId silent, ReplicaId next) {
+        return context.isEdge()
+                ? !context.isEdge(silent) && !context.isEdge(next)
+                : context.isEdge(silent);
     }
 
     private Fetch attempt(ReplicaId donor) {

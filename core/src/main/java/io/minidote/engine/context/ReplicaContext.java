@@ -50,6 +50,7 @@ import io.minidote.watch.BlockedUpdates;
 import io.minidote.watch.ChangedObjects;
 import io.minidote.watch.KeyChangeFeed;
 import io.minidote.watch.Watches;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedSet;
@@ -105,6 +106,9 @@ public final class ReplicaContext {
     public boolean changed;
 
     private long changedElements;
+
+    private Membership listed = Membership.NONE;
+    private List<ReplicaId> memberList = List.of();
 
     /// Whether an interactive transaction is open or about to begin. Its updates will be concurrent
     /// with those that its view lacks.
@@ -256,6 +260,16 @@ public final class ReplicaContext {
 
     public Membership membership() {
         return state.membership();
+    }
+
+    /// All members. The result is the same list until they change, so each step compares it
+    /// cheaply.
+    public List<ReplicaId> memberList() {
+        if (listed != membership()) {
+            listed = membership();
+            memberList = List.copyOf(listed.members());
+        }
+        return memberList;
     }
 
     /// The remaining members that are heard, including this replica.

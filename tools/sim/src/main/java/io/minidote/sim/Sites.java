@@ -68,6 +68,9 @@ final class Sites {
             return message;
         }
         replicas.add(envelope.from());
+        if (run.isCalm && !run.roles.areLinked(from, to)) {
+            return message; // the answers to wrong routes would count against an idle uplink
+        }
         if (!chance.percent(WRONG_PERCENT)) {
             return message;
         }

@@ -27,7 +27,7 @@ class BrokenLeavesTest {
 
     @Test
     void theLastMemberLeavesToo() {
-        search().from(2)
+        search().from(3)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

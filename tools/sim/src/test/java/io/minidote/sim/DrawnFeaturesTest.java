@@ -14,7 +14,6 @@ import io.minidote.sim.workload.Decision;
 import io.minidote.state.Location;
 import io.minidote.state.StablePoint;
 import java.io.IOException;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongFunction;
@@ -35,10 +34,9 @@ class DrawnFeaturesTest {
                         .mapToObj(seed -> Setup.of(SimulationOptions.of(seed)))
                         .toList();
         assertThat(share(setups, Feature.STRONG_KEYS)).isGreaterThan(0.4);
-        var drawn = EnumSet.complementOf(EnumSet.of(Feature.EDGES));
-        for (var one : drawn) {
+        for (var one : Feature.values()) {
             var with = setups.stream().filter(it -> it.has(one)).toList();
-            for (var other : drawn) {
+            for (var other : Feature.values()) {
                 assertThat(share(with, other))
                         .as("%s with %s", one, other)
                         .isPositive()
@@ -131,7 +129,7 @@ class DrawnFeaturesTest {
     void aReplayThatDropsUnstableMetadataIsNoticed() {
         checker("P4 converge")
                 .in(with(Feature.STABLE_POINTS, Feature.CRASHES, Feature.CUTS))
-                .from(49)
+                .from(58)
                 .notices(
                         BrokenReplicas.breaking(real ->
                                 new BrokenReplicas.Broken(real) {

@@ -22,7 +22,8 @@ final class TransfersResume extends Checker {
     /// The requests for one chunk before a receiver may give up.
     private static final int OUTAGE = 74;
 
-    /// The same if it has received few bytes, or the donor is forgotten.
+    /// The same if it has received few bytes, the donor is forgotten, or the state came over an
+    /// uplink.
     private static final int INTERRUPTION = 5;
 
     private static final int FEW_BYTES = 8 << 10;
@@ -64,6 +65,7 @@ final class TransfersResume extends Checker {
     private final Map<ReplicaId, Receiver> receivers = new TreeMap<>();
     private final Map<ReplicaId, MemoryLimit> memory = new TreeMap<>();
     private final Set<ReplicaId> forgotten = new TreeSet<>();
+    private final Set<String> edges = new TreeSet<>();
 
     TransfersResume() {
         super("transfers resume");
@@ -77,6 +79,7 @@ final class TransfersResume extends Checker {
     public void on(Event event) {
         switch (event) {
             case Event.Started started -> receivers.remove(started.at());
+            case Event.EdgeAdded(var node) -> edges.add(node);
             case Event.MemoryLimited(var at, var limit) -> memory.put(at, limit);
             case Event.Appended(_, var tagged)
                     when tagged.payload() instanceof Transaction.Forgotten(var member) ->
@@ -135,8 +138,10 @@ final class TransfersResume extends Checker {
 
     private void cancelled(ReplicaId at, Transfer transfer) {
         var bytes = transfer.bytesBefore(transfer.acknowledged);
-        var least =
-                bytes >= FEW_BYTES && !forgotten.contains(transfer.donor) ? OUTAGE : INTERRUPTION;
+        var mayStayAway =
+                forgotten.contains(transfer.donor)
+                        || edges.contains(at.name()) != edges.contains(transfer.donor.name());
+        var least = bytes >= FEW_BYTES && !mayStayAway ? OUTAGE : INTERRUPTION;
         check(
                 transfer.requests >= least
                         || transfer.mayEnd

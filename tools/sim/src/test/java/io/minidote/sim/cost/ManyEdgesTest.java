@@ -30,12 +30,13 @@ class ManyEdgesTest {
 
     private long sales;
 
-    /// Each edge visits any hub once a day, and sells in between. One never returns. The short form
-    /// has fewer days, and longer intervals of greetings.
+    /// Each edge visits any hub once a day, and sells in between. One never returns. Greetings are
+    /// two minutes apart, or the idle hubs would take most of the time. The short form has two
+    /// days.
     @Test
     void ninetySevenEdgesVisitForAMonth() {
         var days = IS_LONG ? 30 : 1;
-        var greeting = Duration.ofSeconds(IS_LONG ? 60 : 120);
+        var greeting = Duration.ofMinutes(2);
         var fleet = new Fleet(greeting, DAY.multipliedBy(days).plusHours(IS_LONG ? 0 : 12));
         for (var i = 0; i < 97; i++) {
             fleet.enrol().disconnect();
