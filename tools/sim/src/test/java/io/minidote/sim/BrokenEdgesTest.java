@@ -1,0 +1,120 @@
+package io.minidote.sim;
+
+import static io.minidote.sim.BrokenReplicas.checker;
+import static io.minidote.sim.DrawnFeaturesTest.with;
+
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Role;
+import io.minidote.replica.Action;
+import io.minidote.replica.EdgeSettings;
+import io.minidote.replica.Input;
+import io.minidote.replica.Settings;
+import io.minidote.sim.BrokenReplicas.Broken;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/// Faults in the duties of edges.
+@Tag("slow")
+class BrokenEdgesTest {
+
+    /// Hubs stay as they are.
+    private static Subject.Maker breakingEdges(UnaryOperator<Subject> how) {
+        return (self, settings, saved) -> {
+            var real = Subject.real(self, settings, saved);
+            return settings.isEdge() ? how.apply(real) : real;
+        };
+    }
+
+    private static Subject.Maker edgesJoinAs(Role role) {
+        return (self, settings, saved) -> Subject.real(self, withRole(settings, role), saved);
+    }
+
+    private static Settings withRole(Settings settings, Role role) {
+        return settings.isEdge()
+                ? settings.with(new EdgeSettings(role, settings.edges().forgetAfter()))
+                : settings;
+    }
+
+    @Test
+    void edgeThatCountsAsAHubIsNoticed() {
+        checker("hubs ignore edges").in(with(Feature.EDGES)).notices(edgesJoinAs(Role.HUB));
+    }
+
+    @Test
+    void removalThatWaitsForAllEdgesIsNoticed() {
+        checker("removals end")
+                .in(with(Feature.EDGES))
+                .from(1)
+                .notices(edgesJoinAs(Role.edge("s")));
+    }
+
+    @Test
+    void edgeThatStartsWithoutItsFloorIsNoticed() {
+        checker("right time")
+                .in(with(Feature.EDGES, Feature.WRONG_CLOCKS))
+                .from(4)
+                .notices(
+                        breakingEdges(real ->
+                                new Broken(real) {
+                                    @Override
+                                    Input input(Input input) {
+                                        return input instanceof Input.TimeFloorFound
+                                                ? new Input.Capture()
+                                                : input;
+                                    }
+                                }));
+    }
+
+    /// That is the rule of a hub after a power loss with `log.sync = everysec`.
+    @Test
+    void edgeThatRestartsAsANewReplicaIsNoticed() {
+        checker("P8 available")
+                .in(with(Feature.EDGES, Feature.CRASHES))
+                .notices(
+                        breakingEdges(real ->
+                                new Broken(real) {
+                                    private boolean hasStarted;
+
+                                    @Override
+                                    Input input(Input input) {
+                                        hasStarted |= input instanceof Input.TimeFloorFound;
+                                        return input;
+                                    }
+
+                                    @Override
+                                    List<Action> actions(List<Action> actions) {
+                                        return hasStarted
+                                                ? List.of(new Action.Renew("it has restarted"))
+                                                : actions;
+                                    }
+                                }));
+    }
+
+    @Test
+    void edgeThatSendsBeforeItsSyncIsNoticed() {
+        checker("one dot, one payload")
+                .in(with(Feature.EDGES))
+                .notices((self, settings, saved) ->
+                        new Broken(Subject.real(self, settings, saved)) {
+                            @Override
+                            List<Action> actions(List<Action> actions) {
+                                var all = new ArrayList<>(actions);
+                                for (var action : actions) {
+                                    if (settings.isEdge()
+                                            && action instanceof Action.Append(var frame)
+                                            && frame.first().replica().equals(self)) {
+                                        var early =
+                                                new PeerMessage.Updates(
+                                                        self, List.of(frame), false);
+                                        all.add(new Action.Send("a", new Envelope(self, 0, early)));
+                                    }
+                                }
+                                return all;
+                            }
+                        });
+    }
+}
