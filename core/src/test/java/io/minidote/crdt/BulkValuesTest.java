@@ -35,6 +35,7 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /// Effects that carry whole values in bulk give the states and digests of ordinary effects, and of
@@ -312,6 +313,25 @@ class BulkValuesTest {
             kind.check().accept(one, other);
         }
 
+        private void assertSameReissues(Change<S, O, E> bulk, Change<S, O, E> ordinary, S state) {
+            for (var i = 0; i < bulk.effects().size(); i++) {
+                if (type.effectLevel(bulk.effects().get(i)) == BULK) {
+                    assertThat(reissued(bulk.effects().get(i), state))
+                            .isEqualTo(reissued(ordinary.effects().get(i), state));
+                }
+            }
+        }
+
+        /// The state after the reissue of an effect, as a peer decodes it; null without one.
+        private @Nullable S reissued(E effect, S state) {
+            var original = Originals.of(clock::contains, new HybridTime(2 + clock.total()));
+            if (!(state.again(effect, original) instanceof Prepared.Effect<E>(var again))) {
+                return null;
+            }
+            var bytes = bytes(out -> type.writeEffect(again, out));
+            return state.apply(type.readEffect(new CausalReader(bytes)), original.stamp());
+        }
+
         private Bytes digest(S state, VectorClock stable) {
             return bytes(out ->
                     type.writeStable(state, stable, Set.copyOf(IDS), stable, TotalsFold.NONE, out));
@@ -338,6 +358,7 @@ class BulkValuesTest {
                     var bulk = change(inBulk.get(key), own, stamps, BULK);
                     var ordinary = change(listed.get(key), own, stamps, BULK - 1);
                     assertSame(bulk.result(), ordinary.result(), clock);
+                    assertSameReissues(bulk, ordinary, ofBulk);
                     var lost = new ArrayList<Beaten>();
                     var lostInOrdinary = new ArrayList<Beaten>();
                     ofBulk = bulk.on(ofBulk, lost);

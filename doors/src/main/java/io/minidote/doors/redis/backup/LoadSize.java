@@ -130,7 +130,7 @@ public final class LoadSize {
     private <S extends Crdt<S, O, E>, O, E> boolean apply(
             Bytes bucket, Bytes key, Field.Change<S, O, E> change) {
         var object = new Key<>(bucket, key, change.field().type());
-        var prepared = state(object).prepare(change.operation(), UPDATE.replica());
+        var prepared = state(object).prepare(change.operation(), UPDATE.replica(), Upgrade.LEVEL);
         if (prepared instanceof Prepared.Effect<E>(var effect)) {
             open.put(
                     object,
