@@ -117,6 +117,25 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
                     Feature.EVICTION,
                     Feature.WRITE_COPIES);
 
+    /// Remembered seeds whose faults need a cluster of hubs.
+    private static final Set<Long> ONLY_HUBS =
+            Set.of(
+                    100_000_050L,
+                    100_000_106L,
+                    100_000_363L,
+                    100_110_995L,
+                    100_200_120L,
+                    100_201_607L,
+                    100_201_763L,
+                    100_410_850L,
+                    100_500_477L,
+                    200_025_884L,
+                    731_000_438L,
+                    731_001_308L,
+                    731_002_703L,
+                    910_400_155L,
+                    910_500_677L);
+
     /// Leaves no room for all updates of peers.
     static final MemoryLimit TIGHT_MEMORY = new MemoryLimit(12_000, 3_000);
 
@@ -146,6 +165,9 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
     private static Setup drawn(long seed, boolean isHonest) {
         var features = EnumSet.allOf(Feature.class);
         features.removeIf(it -> !it.isDrawnBy(seed) || !isHonest && ONLY_HONEST.contains(it));
+        if (ONLY_HUBS.contains(seed)) {
+            features.remove(Feature.EDGES);
+        }
         return new Setup(seed, Kind.DRAWN, features);
     }
 

@@ -108,7 +108,7 @@ class BrokenClocksTest {
     @Test
     void aReplicaThatIsCutOffReturnsToItsOwnClock() {
         checker("right time")
-                .from(11)
+                .from(18)
                 .in(with(Feature.WRONG_CLOCKS))
                 .notices(breaking(ForgetsVotes::new));
     }

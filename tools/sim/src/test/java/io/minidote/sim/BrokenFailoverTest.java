@@ -94,7 +94,7 @@ class BrokenFailoverTest {
     void aMergeInPlaceCutsItsDrainShort() {
         checker("P15 failover")
                 .in(BrokenFailoverTest::withMergesInPlace)
-                .from(102)
+                .from(57)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {
