@@ -164,7 +164,9 @@ final class StreamReissue {
                                 name,
                                 consumer,
                                 advances ? last : group.last(),
-                                advances ? current(upTo) : VectorClock.EMPTY,
+                                advances
+                                        ? withoutGaps(group, current(upTo), pending)
+                                        : VectorClock.EMPTY,
                                 pending.stream().filter(id -> mayTake(group, id)).toList()));
             }
             case StreamEffect.Claim(_, var consumer, var millis, var entries) -> {
@@ -174,6 +176,23 @@ final class StreamReissue {
                         : Prepared.as(new StreamEffect.Claim(name, consumer, millis, taken));
             }
         };
+    }
+
+    /// Ends a delivery's new position before each entry that it has not delivered. Another
+    /// forgotten node may have removed that entry, in an update that is never repeated. A delivery
+    /// without acknowledgements names no entries, and keeps its position.
+    private VectorClock withoutGaps(StreamGroup group, VectorClock upTo, List<StreamId> pending) {
+        var ids = new TreeSet<>(pending);
+        var position = upTo;
+        for (var lane : stream.lanes()) {
+            for (var entry :
+                    ids.isEmpty() ? List.<StreamEntry>of() : group.due(lane, ids.size() + 1)) {
+                if (position.contains(entry.dot()) && !ids.contains(entry.id())) {
+                    position = position.cutTo(lane.replica(), entry.dot().counter() - 1);
+                }
+            }
+        }
+        return position;
     }
 
     private Prepared<StreamEffect> ifSeen(DotSet replaced, StreamEffect effect) {
