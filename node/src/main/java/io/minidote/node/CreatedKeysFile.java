@@ -29,7 +29,7 @@ final class CreatedKeysFile implements Closeable {
 
     void add(List<String> names) throws IOException {
         var lines = new StringBuilder();
-        names.forEach(name -> lines.append(name.replace("\n", "\\n")).append('\n'));
+        names.forEach(name -> lines.append(SkippedChangesFile.escaped(name)).append('\n'));
         var bytes = lines.toString().getBytes(StandardCharsets.UTF_8);
         file.write(length, ByteBuffer.wrap(bytes));
         length += bytes.length;

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// The file that lists for the operator which transactions of a forgotten replica its successor has
@@ -54,6 +55,10 @@ final class SkippedChangesFile implements Closeable {
 
     private static final Pattern CHANGE =
             Pattern.compile(INDENT + "((?:" + NOTED + ")?\\S+):(\\d{1,18}) ");
+
+    /// Control characters, separators of lines, and marks that reverse the direction of text.
+    private static final Pattern CONTROL =
+            Pattern.compile("[\\p{Cc}\\x{2028}-\\x{202e}\\x{2066}-\\x{2069}]");
 
     /// An entry prints changes up to this many bytes together, and all [#SHORT] ones.
     private static final int MOST_PRINTED = 1 << 20;
@@ -220,9 +225,17 @@ final class SkippedChangesFile implements Closeable {
                     .append(prefix)
                     .append(dot)
                     .append(' ')
-                    .append(line.replace("\n", "\\n"));
+                    .append(escaped(line));
         });
         write(words.append(END).toString());
+    }
+
+    /// Keeps the text of a user in one line, and from controlling the terminal that shows it.
+    static String escaped(String text) {
+        return CONTROL.matcher(text.replace("\n", "\\n"))
+                .replaceAll(found ->
+                        Matcher.quoteReplacement(
+                                "\\u%04x".formatted((int) found.group().charAt(0))));
     }
 
     private static <S extends Crdt<S, O, E>, O, E> long bytes(Effect<S, O, E> effect) {
@@ -242,7 +255,7 @@ final class SkippedChangesFile implements Closeable {
             titles.add(title);
         }
         var words = new StringBuilder(title);
-        lines.forEach(line -> words.append('\n').append(INDENT).append(line.replace("\n", "\\n")));
+        lines.forEach(line -> words.append('\n').append(INDENT).append(escaped(line)));
         write(words.append(END).toString());
     }
 

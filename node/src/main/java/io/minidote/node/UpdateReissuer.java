@@ -363,8 +363,8 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
 
         private final Map<ReplicaId, List<ReplicaId>> since = new HashMap<>();
 
-        /// The latest transaction after the cut.
-        private @Nullable Tagged<Transaction> latest;
+        /// An empty update with the last dot of the latest transaction after the cut.
+        private @Nullable Tagged<Transaction> end;
 
         private ReissueProgress last;
 
@@ -387,37 +387,46 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
             last = before;
         }
 
-        /// A reissue is passed over if its original is in an archive, which was read before.
+        /// A full batch ends at once, so that a large update is not kept while the next is read.
         void next(Tagged<Transaction> whole, int frameBytes) {
             if (whole.first().counter() <= common.certain()) {
                 return;
             }
-            latest = whole;
+            end = emptyEnd(whole);
             try {
                 if (batchBytes + frameBytes > BATCH_BYTES) {
                     flush();
                 }
                 batchBytes += frameBytes;
-                if (whole.payload() instanceof Transaction.Reissued reissue
-                        && archived.contains(dots.nameInEffects(reissue.of()))) {
-                    add(whole, reissue).close();
-                    return;
-                }
-                if (whole.payload() instanceof Transaction.Assembled(var parts) && parts > 0) {
-                    notes.incomplete(whole.first());
-                    last = last.with(0, whole.dots());
-                }
-                for (var section : Sections.split(whole)) {
-                    longestFrame = Math.max(longestFrame, frameBytes);
-                    nextSection(section);
-                    if (batch.size() >= BATCH_UPDATES) {
-                        flush();
-                    }
+                addSections(whole, frameBytes);
+                if (batchBytes >= BATCH_BYTES) {
+                    flush();
                 }
             } catch (InterruptedException stopped) {
                 throw new UncheckedIOException(new InterruptedIOException(stopped.getMessage()));
             } catch (IOException failed) {
                 throw new UncheckedIOException(failed);
+            }
+        }
+
+        /// A reissue is passed over if its original is in an archive, which was read before.
+        private void addSections(Tagged<Transaction> whole, int frameBytes)
+                throws IOException, InterruptedException {
+            if (whole.payload() instanceof Transaction.Reissued reissue
+                    && archived.contains(dots.nameInEffects(reissue.of()))) {
+                add(whole, reissue).close();
+                return;
+            }
+            if (whole.payload() instanceof Transaction.Assembled(var parts) && parts > 0) {
+                notes.incomplete(whole.first());
+                last = last.with(0, whole.dots());
+            }
+            for (var section : Sections.split(whole)) {
+                longestFrame = Math.max(longestFrame, frameBytes);
+                nextSection(section);
+                if (batch.size() >= BATCH_UPDATES) {
+                    flush();
+                }
             }
         }
 
@@ -465,11 +474,8 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         /// Handles the rest. If the last event is not reissued, an empty update takes its place. So
         /// the members can accept each clock that the forgotten replica has given to a client.
         void finish() throws IOException, InterruptedException {
-            if (latest != null && divergence.isEmpty()) {
-                var dot = latest.last();
-                var before = latest.after().with(dot.replica(), dot.counter() - 1);
-                Transaction empty = new Transaction.Changes(List.of());
-                var _ = add(new Tagged<>(dot, 1, before, before, latest.time(), empty), empty);
+            if (end != null && divergence.isEmpty()) {
+                var _ = add(end, end.payload());
             }
             flush();
         }
@@ -478,8 +484,12 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
         private void flush() throws IOException, InterruptedException {
             while (!batch.isEmpty()) {
                 notes.sync();
+                var left = keys.unsentChanges();
                 switch (ask()) {
                     case Response.Updated(_, ReissueResult result) -> take(result);
+                    // A reload has dropped the step, but `keys` and `dots` have followed it.
+                    case Response.Loading(var why) when keys.unsentChanges() != left ->
+                            throw new StartedOver(why);
                     case Response.OutOfMemory _ -> awaitMemory(batch.getFirst().update());
                     case Response.Stopped(var why) -> {
                         Thread.sleep(LOOK_AGAIN);
@@ -529,6 +539,13 @@ final class UpdateReissuer implements Runnable, ArchivedWrites.Reissuer {
                 }
             }
         }
+    }
+
+    private static Tagged<Transaction> emptyEnd(Tagged<Transaction> update) {
+        var dot = update.last();
+        var before = update.after().with(dot.replica(), dot.counter() - 1);
+        Transaction empty = new Transaction.Changes(List.of());
+        return new Tagged<>(dot, 1, before, before, update.time(), empty);
     }
 
     private static boolean isCommand(Effect<?, ?, ?> effect) {

@@ -28,6 +28,12 @@ final class FaultyStorage implements NodeStorage {
     /// quota.
     volatile boolean full;
 
+    /// There is no room for the [CreatedKeysFile] beside archived data.
+    volatile boolean isAsideFull;
+
+    /// Completes when that file is refused.
+    final CompletableFuture<Void> refusedAside = new CompletableFuture<>();
+
     /// Nothing is synced any more.
     volatile boolean broken;
 
@@ -84,7 +90,16 @@ final class FaultyStorage implements NodeStorage {
 
     @Override
     public Disk notesOn(ReplicaId earlier) {
-        return storage.notesOn(earlier);
+        return new FaultyDisk(storage.notesOn(earlier)) {
+            @Override
+            public DiskFile create(String name, long size) throws IOException {
+                if (isAsideFull && name.equals(CreatedKeysFile.FILE)) {
+                    refusedAside.complete(null);
+                    throw new DiskFull(path(name), size);
+                }
+                return super.create(name, size);
+            }
+        };
     }
 
     @Override
@@ -116,7 +131,7 @@ final class FaultyStorage implements NodeStorage {
     @Override
     public void close() {}
 
-    private final class FaultyDisk implements Disk {
+    private class FaultyDisk implements Disk {
 
         private final Disk disk;
 

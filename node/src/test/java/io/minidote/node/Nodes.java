@@ -80,6 +80,12 @@ public final class Nodes implements AutoCloseable {
         return node;
     }
 
+    Node open(String name, FaultyStorage storage) throws IOException {
+        var node = Node.open(configuration(name), storage, network::link);
+        running.put(name, node);
+        return node;
+    }
+
     /// Opens all of them and waits until they serve.
     public Nodes openAll() throws IOException {
         for (var address : addresses) {

@@ -127,6 +127,26 @@ class ReturnTest {
         }
     }
 
+    @Test
+    void theRepetitionContinuesWhenAFullDiskHasRoomAgain() throws IOException {
+        var storage = new FaultyStorage("c");
+        try (var nodes = new Nodes(folder, "a", "b", "c")) {
+            List.of(nodes.open("a"), nodes.open("b"), nodes.open("c", storage))
+                    .forEach(Nodes::awaitServing);
+            forgetWithoutHearing(nodes);
+            storage.isAsideFull = true;
+            nodes.open("c", storage);
+            assertThat(storage.refusedAside).succeedsWithin(LONG);
+
+            storage.isAsideFull = false;
+
+            await().atMost(LONG)
+                    .untilAsserted(() ->
+                            assertThat(elements(nodes.get("a")))
+                                    .containsExactly("from c 1", "from c 2"));
+        }
+    }
+
     /// Every tenth update is an assignment that loses, and so has a note.
     @Test
     void manyUpdatesComeBackOnceAndInOrderDespiteRestarts() throws IOException {

@@ -2,12 +2,20 @@ package io.minidote.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.base.Bytes;
+import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
+import io.minidote.crdt.AddWinsSet;
+import io.minidote.transaction.Effect;
+import io.minidote.transaction.Transaction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -35,6 +43,33 @@ class SkippedChangesFileTest {
         assertThat(StandardCharsets.UTF_8.decode(bytes.flip()).toString())
                 .contains(" short\n\n" + replica + " was forgotten.")
                 .doesNotContain("half");
+    }
+
+    @Test
+    void theTextOfAUserStaysInItsLineAndControlsNoTerminal() throws IOException {
+        var text = "é\n\n    a:9 \r\u001b[2J\u009b\u2028\u202e";
+        var escaped = "é\\n\\n    a:9 \\u000d\\u001b[2J\\u009b\\u2028\\u202e\n";
+        var replica = new ReplicaId("a", 1);
+        var effect =
+                new Effect<>(0, Nodes.SET, new AddWinsSet.Operation.Add(List.of(Bytes.of("x"))));
+        Transaction changes = new Transaction.Changes(List.of(effect));
+        var none = VectorClock.EMPTY;
+        var disk = new FaultyStorage("a").log();
+
+        try (var file = new SkippedChangesFile(disk);
+                var created = new CreatedKeysFile(disk)) {
+            file.putAside(
+                    new Tagged<>(new Dot(replica, 1), 1, none, none, HybridTime.ZERO, changes),
+                    Map.of(0, text));
+            file.addEntry("keys:", List.of(text));
+            created.add(List.of(text));
+            file.finish(replica, "all are listed");
+        }
+
+        assertThat(StandardCharsets.UTF_8.decode(disk.read(SkippedChangesFile.FILE)).toString())
+                .contains(": " + escaped, "keys:\n    " + escaped);
+        assertThat(StandardCharsets.UTF_8.decode(disk.read(CreatedKeysFile.FILE)).toString())
+                .isEqualTo(escaped);
     }
 
     @Test

@@ -51,6 +51,7 @@ final class StabilityAdvances extends Checker {
     private boolean isNewAndBehind(Status status, List<Status> present) {
         return !had.containsKey(status.self())
                 && present.stream()
+                        .filter(other -> !other.self().equals(status.self()))
                         .anyMatch(other -> !status.persisted().covers(other.delivered()));
     }
 }
