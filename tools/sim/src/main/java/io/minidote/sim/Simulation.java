@@ -421,6 +421,7 @@ public final class Simulation {
         var clock = nodes.iterator().next().published().clock();
         return !clock.isEmpty()
                 && operator.isDone()
+                && network.uplinks.areAllBack()
                 && moveOperator.isDone()
                 && tightMemory.isDone()
                 && strongOperator.map(StrongOperator::isDone).orElse(true)

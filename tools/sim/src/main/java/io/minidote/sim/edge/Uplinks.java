@@ -67,6 +67,9 @@ public final class Uplinks {
 
         long nextCall;
         int calls;
+
+        /// The end of an absence beyond `edge.forget-after`. It may outlast the other faults.
+        long awayUntil;
     }
 
     private final EdgeLayout layout;
@@ -114,10 +117,15 @@ public final class Uplinks {
         }
     }
 
-    /// Ends the absences.
+    /// Ends the short absences.
     public void calm() {
         isCalm = true;
-        diallers.values().forEach(dialler -> dialler.nextCall = 0);
+        diallers.values().forEach(dialler -> dialler.nextCall = dialler.awayUntil);
+    }
+
+    /// Whether no edge stays away any more.
+    public boolean areAllBack() {
+        return diallers.values().stream().allMatch(it -> agenda.micros() >= it.awayUntil);
     }
 
     private Dialler dialler(String edge) {
@@ -199,12 +207,14 @@ public final class Uplinks {
         var dialler = dialler(edge);
         if (dialler.connection != null) {
             end(edge, delay());
-            if (chance.percent(30)) {
+            var isFirstLong = layout.forgetsSoon() && dialler.awayUntil == 0;
+            if (!isFirstLong && chance.percent(30)) {
                 machines.note(Change.HUB_CHANGED);
-            } else if (layout.forgetsSoon() && chance.percent(60)) {
+            } else if (isFirstLong) {
                 machines.note(Change.ABSENT_FOR_LONG);
                 var limit = EdgeLayout.FORGET_SOON.toNanos() / 1_000;
-                dialler.nextCall = agenda.micros() + chance.between(limit, 2 * limit);
+                dialler.awayUntil = agenda.micros() + chance.between(limit, 3 * limit);
+                dialler.nextCall = dialler.awayUntil;
             } else {
                 machines.note(Change.ABSENT);
                 dialler.nextCall = agenda.micros() + chance.between(50_000, 1_200_000);
