@@ -17,6 +17,8 @@ import io.minidote.link.TlsFiles;
 import io.minidote.link.tcp.LinkFrame.Way;
 import io.minidote.link.tls.Credentials;
 import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -127,13 +129,16 @@ class EdgeTlsTest {
         assertThatThrownBy(() -> shakeHands(future, ofHub)).isInstanceOf(SSLException.class);
     }
 
+    /// Only TCP is closed, because the close of a TLS socket may wait for the other side.
     private static void shakeHands(TlsFiles server, TlsFiles client) throws Exception {
         var loopback = InetAddress.getLoopbackAddress();
-        var servers = Credentials.read(server).context().getServerSocketFactory();
+        var servers = Credentials.read(server).context().getSocketFactory();
         var clients = Credentials.read(client).context().getSocketFactory();
-        try (var listening = servers.createServerSocket(0, 1, loopback);
-                var calling = (SSLSocket) clients.createSocket(loopback, listening.getLocalPort());
-                var called = (SSLSocket) listening.accept()) {
+        try (var listening = new ServerSocket(0, 1, loopback);
+                var near = new Socket(loopback, listening.getLocalPort());
+                var far = listening.accept()) {
+            var called = (SSLSocket) servers.createSocket(far, null, false);
+            var calling = (SSLSocket) clients.createSocket(near, null, near.getPort(), false);
             Thread.ofVirtual().start(called::getSession);
             calling.startHandshake();
         }
