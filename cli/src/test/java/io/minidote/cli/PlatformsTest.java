@@ -3,6 +3,7 @@ package io.minidote.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.programs.Child;
+import io.minidote.programs.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +35,8 @@ class PlatformsTest {
     void folderOfHomebrewOrABundleServesAsAHome(String inside) throws Exception {
         java("opt/openjdk/" + inside, "JAVA_VERSION=\"25.0.1\"\n");
         for (var variable : new String[] {"JAVA_HOME", "MINIDOTE_JAVA_HOME"}) {
-            var find = "unset MINIDOTE_JAVA_HOME; %s=opt/openjdk; find_java java; echo $java_home";
-            assertThat(new Shell(folder).run(FIND + find.formatted(variable)))
+            var find = variable + "=opt/openjdk; find_java java; echo $java_home";
+            assertThat(new Shell(folder).run(FIND + "unset MINIDOTE_JAVA_HOME; " + find))
                     .isEqualTo("opt/openjdk/" + inside);
         }
     }
@@ -77,6 +78,18 @@ class PlatformsTest {
                         Child.minidote(command.split(" ", -1))
                                 .with(Map.of("MINIDOTE_JAVA_OPTS", "-Djava.io.tmpdir=" + file))
                                 .in(folder)
+                                .expect(1))
+                .contains("cannot make a temporary folder in " + file, "set TMPDIR");
+    }
+
+    @Test
+    void certificatesNameAnUnusableTemporaryFolder() throws Exception {
+        Program.OPENSSL.require();
+        var file = Files.createFile(folder.resolve("file"));
+        var made = folder.resolve("tls").toString();
+        assertThat(
+                        Child.of("../deploy/bin/minidote-certificates", "--nodes", "a", made)
+                                .with(Map.of("TMPDIR", file.toString()))
                                 .expect(1))
                 .contains("cannot make a temporary folder in " + file, "set TMPDIR");
     }
