@@ -76,12 +76,37 @@ final class ConnectionPair {
         } else if (!peer.hearing()) {
             lose("no frame for", pace.silence());
         } else if (out != null) {
-            // On a thin line, a receipt waits behind the data that the peer sends.
-            var waited = Math.min(out.window().unanswered(now), peer.unheardNanos());
+            var waited = stall(out);
             if (waited > pace.receipt().toNanos() && waited > roundTrips(out)) {
                 lose("no receipt for", Duration.ofNanos(waited));
             }
         }
+    }
+
+    /// The time for which a receipt has been due, and no frame has come. On a thin line, a receipt
+    /// waits behind the data that the peer sends.
+    private long stall(Transmitter out) {
+        return Math.min(out.window().unanswered(System.nanoTime()), peer.unheardNanos());
+    }
+
+    /// Whether a receipt is overdue, although the link does not count as lost yet.
+    boolean isStalled() {
+        var out = peer.transmitter;
+        return out != null && !isEnding.get() && stall(out) > patience(out);
+    }
+
+    /// Ends the pair if it has stalled without a pause since this [System#nanoTime].
+    void endIfStalledSince(long since) {
+        var out = peer.transmitter;
+        var waited = out == null ? 0 : stall(out);
+        if (waited > System.nanoTime() - since) {
+            lose("it answers a new connection, but sent no receipt for", Duration.ofNanos(waited));
+        }
+    }
+
+    /// The time in which a working link brings a receipt.
+    private long patience(Transmitter out) {
+        return Math.max(self.options().pace().silence().toNanos(), roundTrips(out));
     }
 
     private static long roundTrips(Transmitter out) {
@@ -97,7 +122,7 @@ final class ConnectionPair {
             return;
         }
         var began = System.nanoTime();
-        var patience = Math.max(self.options().pace().silence().toNanos(), roundTrips(out));
+        var patience = patience(out);
         var receipts = out.window().receipts();
         out.demandReceipt();
         while (!ended.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {

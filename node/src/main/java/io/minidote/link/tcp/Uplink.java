@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps an edge connected to one hub: calls the hubs in rounds, opens both connections to the
@@ -41,6 +42,9 @@ final class Uplink implements Runnable {
 
     /// A handshake has this many round trips, and TCP's own is the first.
     private static final int ROUND_TRIPS = 3;
+
+    /// Behind a balancer, the way back may need several calls to reach the hub of the way out.
+    static final int WAY_BACK_CALLS = 8;
 
     /// The beginning of the refusal by a release without edges.
     private static final String EARLIER_RELEASE =
@@ -89,6 +93,9 @@ final class Uplink implements Runnable {
 
     /// The connection whose handshake is running.
     private volatile @Nullable PeerClient calling;
+
+    /// Present while the edge has an uplink.
+    private volatile @Nullable StallProbe probe;
 
     /// The uplink, or the last one.
     private volatile @Nullable Peer hub;
@@ -184,7 +191,7 @@ final class Uplink implements Runnable {
             }
         }
         return resolved.getOrDefault(place, List.of()).stream()
-                .filter(address -> mayBeHub(met.get(socket(candidate, address)), standing))
+                .filter(address -> !isRuledOut(met.get(socket(candidate, address)), standing))
                 .toList();
     }
 
@@ -192,8 +199,9 @@ final class Uplink implements Runnable {
         return new InetSocketAddress(address, candidate.place().port());
     }
 
-    private static boolean mayBeHub(@Nullable Introduction node, Standing standing) {
-        return node == null || !node.role().isEdge() && standing.allowsUplink(node.name());
+    /// The address of a banned hub is called again, because its successor may have it.
+    private static boolean isRuledOut(@Nullable Introduction node, Standing standing) {
+        return node != null && (node.role().isEdge() || standing.cuts().contains(node.name()));
     }
 
     private Outcome call(Candidate candidate, InetAddress address) throws InterruptedException {
@@ -203,7 +211,7 @@ final class Uplink implements Runnable {
             if (candidate.name().isEmpty()) {
                 remember(socket(candidate, address), answer);
             }
-            if (!mayBeHub(answer, self.standing().get())) {
+            if (answer.role().isEdge() || !self.standing().get().allowsUplink(answer.name())) {
                 peers.find(answer.name()).ifPresent(peer -> peers.stated(peer, answer.role()));
                 failures.remove(candidate.place().toString());
                 return Outcome.PASSED;
@@ -211,7 +219,7 @@ final class Uplink implements Runnable {
             if (isLastSilent && !isRepetition) {
                 return Outcome.REPEATS_ROUND;
             }
-            link(candidate, out, client(candidate, address, LinkFrame.Way.BACK), answer);
+            link(candidate, address, out, answer);
             return Outcome.ENDS_ROUND;
         } catch (InterruptedException closing) {
             throw closing;
@@ -247,16 +255,43 @@ final class Uplink implements Runnable {
         }
     }
 
-    /// Opens the way back, and returns when the uplink has ended.
-    private void link(Candidate candidate, PeerClient out, PeerClient back, Introduction answer)
+    /// Returns a second connection to the process that has given `answer` on `out`.
+    private PeerClient openWayBack(
+            Candidate candidate, InetAddress address, PeerClient out, Introduction answer)
             throws Exception {
-        try {
-            var again = introduce(back, answer.name());
-            if (again.process() != answer.process()
-                    || !back.certificate().equals(out.certificate())) {
+        var other = "";
+        for (var calls = 1; ; calls++) {
+            var back = client(candidate, address, LinkFrame.Way.BACK);
+            try {
+                if (introduce(back, answer.name()).process() == answer.process()
+                        && back.certificate().equals(out.certificate())) {
+                    return back;
+                }
                 throw new PeerClient.Refused(
                         "two connections to this address have reached different processes");
+            } catch (PeerClient.Refused refused) {
+                back.abandon();
+                other = refusals.otherNode(refused.why, answer.name()).orElseThrow(() -> refused);
+            } catch (Exception broken) {
+                back.abandon();
+                // A balancer may also have chosen a hub that is down.
+                if (other.isEmpty() || !(broken instanceof IOException)) {
+                    throw broken;
+                }
             }
+            if (calls == WAY_BACK_CALLS || !out.isConnected()) {
+                throw new PeerClient.Refused(
+                        "this address leads to several hubs (%s, and then %s), but an edge needs two connections to one hub: let the balancer choose by source address, or give each hub an address of its own"
+                                .formatted(answer.name(), other));
+            }
+        }
+    }
+
+    /// Opens the way back, and returns when the uplink has ended.
+    private void link(Candidate candidate, InetAddress address, PeerClient out, Introduction answer)
+            throws Exception {
+        var back = openWayBack(candidate, address, out, answer);
+        try {
             var peer =
                     peers.learn(answer.address(), answer.role())
                             .orElseThrow(() ->
@@ -269,13 +304,24 @@ final class Uplink implements Runnable {
             succeeded(peer);
             var began = System.nanoTime();
             back.readWith(inbound, receiver);
-            pair.send(peers);
+            send(pair, () -> client(candidate, address, LinkFrame.Way.DIRECT));
             peer.closed(inbound);
             var hasLasted = System.nanoTime() - began >= LASTING.toNanos();
             choice.ended(candidate, hasLasted);
             offlineSince = hasLasted ? System.nanoTime() : offlineSince;
         } finally {
             back.abandon();
+        }
+    }
+
+    private void send(ConnectionPair pair, Supplier<PeerClient> connections) {
+        var watching = new StallProbe(self, pair, connections);
+        probe = watching;
+        try {
+            pair.send(peers);
+        } finally {
+            probe = null;
+            watching.close();
         }
     }
 
@@ -331,8 +377,10 @@ final class Uplink implements Runnable {
                 || cause instanceof UnknownHostException;
     }
 
-    /// Gives up a handshake that takes too long, and ends the pause when a cut has healed.
+    /// Probes a stalled uplink, gives up a handshake that takes too long, and ends the pause when a
+    /// cut has healed.
     void watch(Standing standing) {
+        Optional.ofNullable(probe).ifPresent(StallProbe::watch);
         var line = calling;
         var limit = self.options().edgePace().handshake().toNanos();
         if (line != null && System.nanoTime() - line.openedAt > limit) {

@@ -23,6 +23,8 @@ import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -214,6 +216,70 @@ class EdgeLinkTest extends EdgeContract {
         within(() -> assertThat(edge.told().received()).containsExactly(Bytes.of("price")));
     }
 
+    /// After a break, TCP may wait as long again before it repeats the data.
+    @Test
+    void aStalledLinkIsReplacedAsSoonAsItsHubAnswersANewConnection() throws Exception {
+        var hub = start(options("a", Role.HUB).paced(pace(LONG, LONG, LONG)));
+        var relay = relayTo("a");
+        var options = behind(relay).paced(Duration.ofMillis(100), SECOND, LONG);
+        var edge = start(options.paced(pace(LONG, LONG, LONG)));
+        awaitUplink(edge, hub);
+
+        relay.isBroken = true;
+        relay.forget();
+        var calls = relay.connections.get();
+        edge.link().send("a", Bytes.of("lost"));
+        within(() -> assertThat(relay.connections.get()).isGreaterThan(calls + 1));
+        assertThat(edge.told().hints()).containsExactly("+a");
+        relay.isBroken = false;
+
+        within(() -> assertThat(edge.told().hints()).containsExactly("+a", "-a", "+a"));
+        assertThat(edge.told().losses()).contains("a");
+    }
+
+    @Test
+    void aBalancerMayLeadToSeveralHubs() throws Exception {
+        var hubs = new HashMap<String, Station>();
+        for (var name : List.of("a", "b", "c")) {
+            hubs.put(name, start(name, Role.HUB));
+        }
+        var edge = startBehindBalancer(address("a"), address("b"), address("c"));
+        awaitUplink(edge, hubs.get("a"));
+
+        hubs.get("a").link().close();
+
+        within(() -> assertThat(edge.uplink().orElse("none")).isIn("b", "c"));
+    }
+
+    @Test
+    void anEdgeNamesABalancerThatNeverReturnsToAHub() throws Exception {
+        start("a", Role.HUB);
+        start("b", Role.HUB);
+        var turns = new ArrayList<>(Collections.nCopies(Uplink.WAY_BACK_CALLS, address("b")));
+        turns.addFirst(address("a"));
+
+        var edge = startBehindBalancer(turns.toArray(PeerAddress[]::new));
+
+        within(() ->
+                assertThat(edge.refusals())
+                        .singleElement()
+                        .asString()
+                        .contains("leads to several hubs", "a, and then b", "source address"));
+    }
+
+    @Test
+    void anotherHubMayFollowAnExpelledOneAtAnAddressOfJoin() throws Exception {
+        var expelled = start("a", Role.HUB);
+        var edge = start(options("e", ALONE).joining(List.of(address("a").place())));
+        awaitUplink(edge, expelled);
+
+        edge.told().ban("a");
+        expelled.link().close();
+
+        awaitUplink(
+                edge, start(LinkOptions.of(new PeerAddress("d", address("a").place()), List.of())));
+    }
+
     @Test
     void aRestartedEdgeReplacesItsDeadConnectionsButACopyDoesNot() throws Exception {
         var ofHub =
@@ -351,6 +417,11 @@ class EdgeLinkTest extends EdgeContract {
     private NatRelay relayTo(String name) throws IOException {
         relays.add(new NatRelay(address(name)));
         return relays.getLast();
+    }
+
+    private Station startBehindBalancer(PeerAddress... hubs) throws Exception {
+        relays.add(new NatRelay(hubs));
+        return start(options("e", ALONE).joining(List.of(relays.getLast().address().place())));
     }
 
     private LinkOptions behind(NatRelay relay) {

@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// A relay on loopback that can forget its connections without telling either end, as a NAT does.
+/// With several targets it is a balancer, which gives them its connections in turns.
 final class NatRelay implements Closeable {
 
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -28,21 +29,25 @@ final class NatRelay implements Closeable {
 
     volatile Duration firstWait = Duration.ZERO;
 
+    /// Whether new connections are closed at once.
+    volatile boolean isBroken;
+
     private final ServerSocket server = new ServerSocket(0, 50, LOOPBACK);
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
-    private final PeerAddress target;
+    private final List<PeerAddress> targets;
 
     /// The connections up to this number lead nowhere.
     private volatile int forgotten;
 
-    NatRelay(PeerAddress target) throws IOException {
-        this.target = target;
+    NatRelay(PeerAddress... targets) throws IOException {
+        this.targets = List.of(targets);
         Thread.ofVirtual().start(this::accept);
     }
 
-    /// The target's name at the relay's port.
+    /// The first target's name at the relay's port.
     PeerAddress address() {
-        return new PeerAddress(target.name(), LOOPBACK.getHostAddress(), server.getLocalPort());
+        return new PeerAddress(
+                targets.getFirst().name(), LOOPBACK.getHostAddress(), server.getLocalPort());
     }
 
     void forget() {
@@ -55,6 +60,11 @@ final class NatRelay implements Closeable {
                 var near = server.accept();
                 sockets.add(near);
                 var number = connections.incrementAndGet();
+                if (isBroken) {
+                    near.close();
+                    continue;
+                }
+                var target = targets.get((number - 1) % targets.size());
                 try {
                     var far = new Socket(LOOPBACK, target.port());
                     sockets.add(far);
