@@ -229,6 +229,10 @@ final class RemovalHandler {
             return;
         }
         var mine = membership.hubs();
+        if (membership.isOrWasEdge(envelope.from())) {
+            answerEdge(envelope.from(), remaining);
+            return;
+        }
         var bothSides =
                 !membership.remains(envelope.from())
                         && remaining.stream().anyMatch(membership::isForgotten);
@@ -249,6 +253,19 @@ final class RemovalHandler {
             }
         } else if (RemovalDecision.givesWay(remaining, mine)) {
             tellForgotten(envelope.from());
+        }
+    }
+
+    /// The claim of an edge ends no replica. It shows that the edge has followed another side.
+    ///
+    /// Example: b forgets a and c by force, and an edge delivers that. a and c have forgotten b,
+    /// and wait for the edge's report. The edge ignores them, so it has to start over as b does.
+    private void answerEdge(ReplicaId edge, SortedSet<ReplicaId> theirHubs) {
+        var membership = context.membership();
+        if (!context.settings.isEdge()
+                && theirHubs.stream().allMatch(membership::isForgotten)
+                && RemovalDecision.givesWay(theirHubs, membership.hubs())) {
+            tellForgotten(edge);
         }
     }
 
@@ -288,11 +305,16 @@ final class RemovalHandler {
                 .toList();
     }
 
-    /// Only a hub makes that claim. Sides are compared by their hubs, so it names no other edge.
+    /// Sides are compared by their hubs, so the claim names no other edge. An edge makes it only to
+    /// a hub, which [does not obey it][#answerEdge].
     void tellForgotten(ReplicaId peer) {
         var membership = context.published().membership();
         var named = new TreeSet<>(membership.hubs());
-        if (named.contains(context.self) && !context.lifecycle.hasEnded()) {
+        var mayClaim =
+                membership.isEdge(context.self)
+                        ? !membership.isOrWasEdge(peer)
+                        : named.contains(context.self);
+        if (mayClaim && !context.lifecycle.hasEnded()) {
             if (membership.remains(peer)) {
                 named.add(peer);
             }
