@@ -3,14 +3,18 @@ package io.minidote.broadcast;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Finds the causally stable events from the reports of the members. An event is stable when the
@@ -153,8 +157,30 @@ public final class Stability {
         return new Report(its.clock(), its.floor(), its.time());
     }
 
+    /// The same with its contacts.
+    public Report wholeReportOf(ReplicaId replica) {
+        return of(replica);
+    }
+
     private Report of(ReplicaId replica) {
         return counted.getOrDefault(replica, Report.NOTHING).upTo(horizon);
+    }
+
+    /// A group with the members that it hears by its counted reports, and those that these hear.
+    ///
+    /// @param mayJoin the members that may be added
+    public SortedSet<ReplicaId> extended(SortedSet<ReplicaId> group, Predicate<ReplicaId> mayJoin) {
+        var all = new TreeSet<>(group);
+        var unread = new ArrayDeque<>(group);
+        while (!unread.isEmpty()) {
+            var contacts = of(unread.remove()).contacts();
+            for (var heard : contacts.map(Contacts::heard).orElse(Collections.emptySortedSet())) {
+                if (mayJoin.test(heard) && all.add(heard)) {
+                    unread.add(heard);
+                }
+            }
+        }
+        return Collections.unmodifiableSortedSet(all);
     }
 
     /// The progress of a group, if its counted reports show that it hears no other member.

@@ -104,8 +104,23 @@ final class RouteCodec {
             out.writeClockChanges(before, report.clock());
             out.writeClockChanges(report.clock(), report.floor());
             out.writeTime(report.time());
+            out.writeBoolean(report.contacts().isPresent());
+            report.contacts().ifPresent(contacts -> write(contacts, out));
             before = report.clock();
         }
+    }
+
+    private static void write(Stability.Contacts contacts, CausalWriter out) {
+        out.writeTime(contacts.time());
+        out.writeReplicas(contacts.heard());
+        out.writeClock(contacts.given());
+    }
+
+    private static Optional<Stability.Contacts> readContacts(CausalReader in) {
+        return in.readBoolean()
+                ? Optional.of(
+                        new Stability.Contacts(in.readTime(), in.readReplicas(), in.readClock()))
+                : Optional.empty();
     }
 
     static PeerMessage.EdgeReports readEdgeReports(CausalReader in) {
@@ -115,8 +130,8 @@ final class RouteCodec {
         var clock = VectorClock.EMPTY;
         for (var edge : in.readReplicas()) {
             clock = in.readClockChanges(clock);
-            reports.put(
-                    edge, new Stability.Report(clock, in.readClockChanges(clock), in.readTime()));
+            var floor = in.readClockChanges(clock);
+            reports.put(edge, new Stability.Report(clock, floor, in.readTime(), readContacts(in)));
         }
         return new PeerMessage.EdgeReports(isWhole, number, reports);
     }

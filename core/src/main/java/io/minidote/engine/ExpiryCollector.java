@@ -442,10 +442,21 @@ final class ExpiryCollector implements ExpiredKeys {
                 forgotten);
     }
 
+    /// At a hub, the group includes the edges of the other hubs, and their neighbours.
     private Optional<Stability.Island> island() {
-        return context.removalDecision.hearsAll(context.membership())
+        var membership = context.membership();
+        if (context.removalDecision.hearsAll(membership)) {
+            return Optional.empty();
+        }
+        var group = context.heardMembers();
+        if (membership.hasEdges() && !context.settings.isEdge()) {
+            group =
+                    context.stability.extended(
+                            group, it -> membership.isEdge(it) && membership.remains(it));
+        }
+        return group.containsAll(membership.members())
                 ? Optional.empty()
-                : context.stability.island(context.heardMembers());
+                : context.stability.island(group);
     }
 
     /// Checks deferred removals again: the silent members may have received the content meanwhile.

@@ -670,7 +670,7 @@ public final class Replica {
             case PeerMessage.AskToRelay ask -> peerReports.relayed.answer(from, ask);
             case PeerMessage.Relayed reports -> peerReports.relayed.received(from, reports);
             case PeerMessage.EdgeReports ofEdges -> {
-                peerReports.relayed.count(from, ofEdges.reports());
+                peerReports.relayed.count(from, peerReports.forwarded.news(ofEdges));
                 peerReports.forwarded.received(from, ofEdges);
             }
             case PeerMessage.HasEdgeReports has -> peerReports.forwarded.received(from, has);

@@ -127,7 +127,25 @@ class RouteCodecTest {
                                                     A,
                                                     new Stability.Report(
                                                             CLOCK, FLOOR, new HybridTime(3))))),
-                            "7d 01 06 0101 010001ac02 00 00 010002 03"),
+                            "7d 01 06 0101 010001ac02 00 00 010002 03 00"),
+                    new Sample(
+                            "edge-reports-with-contacts",
+                            new PeerMessage.EdgeReports(
+                                    false,
+                                    6,
+                                    new TreeMap<>(
+                                            Map.of(
+                                                    A,
+                                                    new Stability.Report(
+                                                            CLOCK,
+                                                            FLOOR,
+                                                            new HybridTime(3),
+                                                            Optional.of(
+                                                                    new Stability.Contacts(
+                                                                            new HybridTime(2),
+                                                                            ONLY_A,
+                                                                            CLOCK)))))),
+                            "7d 00 06 0101 010001ac02 00 00 010002 03 01 02 0101 0101ac02"),
                     new Sample("has-edge-reports", new PeerMessage.HasEdgeReports(6), "7e 06"));
 
     @Test

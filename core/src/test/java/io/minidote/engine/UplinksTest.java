@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Role;
+import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
@@ -244,6 +245,69 @@ class UplinksTest {
         node("c").restart();
         pass(5_000);
         assertAllStable();
+    }
+
+    @Test
+    void hubsRemoveExpiredKeysWithoutAnAbsentEdgeWhileOtherEdgesHaveDifferentUplinks() {
+        addSite();
+        add("z", "", "c");
+        setWithLife("known", 20_000);
+        pass(2_000);
+        disconnect("z");
+        pass(10_000);
+        setWithLife("new", 1_000);
+        pass(90_000);
+
+        for (var name : List.of("a", "b", "c", "x", "y", "s1", "s2")) {
+            assertThat(storedKeys(name)).as(name).containsExactly("known");
+        }
+    }
+
+    @Test
+    void anEdgeAtAnotherHubKeepsAnExpiredKeyThatItHasMadePersistent() {
+        add("z", "", "c");
+        disconnect("z");
+        pass(10_000);
+        setWithLife("new", 5_000);
+        pass(1_000);
+        isLost = message -> message.from().equals("y");
+        var _ = node("y").update(new Change<>(life("new"), new Expiry.Operation.Persist()));
+        pass(60_000);
+        isLost = _ -> false;
+        pass(90_000);
+
+        for (var name : List.of("a", "b", "c", "x", "y")) {
+            assertThat(storedKeys(name)).as(name).containsExactly("new");
+        }
+        sent.clear();
+        pass(60_000);
+        assertThat(count(it -> it.content() instanceof PeerMessage.EdgeReports)).isZero();
+    }
+
+    private void setWithLife(String key, long millis) {
+        var string = new Key<>(HITS.bucket(), Bytes.of(key), StringValue.TYPE);
+        var end = cluster.now.toEpochMilli() + millis;
+        var _ =
+                node("a")
+                        .update(
+                                new Change<>(
+                                        string, new StringValue.Operation.Assign(Bytes.of("v"))),
+                                new Change<>(life(key), new Expiry.Operation.ExpireAt(end)));
+    }
+
+    private static Key<Expiry, Expiry.Operation, Expiry.Operation> life(String key) {
+        return new Key<>(HITS.bucket(), Bytes.of(key), Expiry.TYPE);
+    }
+
+    /// The strings in memory, also the expired ones.
+    private List<String> storedKeys(String name) {
+        var keys = new ArrayList<String>();
+        for (var entry : node(name).view.objects().entries(HITS.bucket())) {
+            if (entry.key().type() == StringValue.TYPE) {
+                keys.add(entry.key().key().text());
+            }
+        }
+        return keys;
     }
 
     @Test

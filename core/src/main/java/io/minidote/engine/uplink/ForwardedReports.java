@@ -2,6 +2,7 @@ package io.minidote.engine.uplink;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Stability;
+import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import java.util.Map;
@@ -15,6 +16,9 @@ import java.util.TreeSet;
 /// A hub numbers the changes of the reports that it has counted. With each round of greetings it
 /// sends each other hub the changes that this one has not confirmed. So idle and absent edges cause
 /// no message. A hub that has started asks for all reports.
+///
+/// The reports include the contacts, so that each hub can remove expired keys without the absent
+/// edges.
 public final class ForwardedReports {
 
     private record Numbered(Stability.Report report, long number) {}
@@ -55,7 +59,7 @@ public final class ForwardedReports {
     }
 
     private void number(ReplicaId edge) {
-        var report = context.stability.reportOf(edge);
+        var report = context.stability.wholeReportOf(edge);
         var before = reports.get(edge);
         if (!report.clock().isEmpty() && (before == null || !before.report().equals(report))) {
             reports.put(edge, new Numbered(report, ++latest));
@@ -83,6 +87,23 @@ public final class ForwardedReports {
             confirmed.put(
                     from, has.number() >= first && has.number() <= latest ? has.number() : 0L);
         }
+    }
+
+    /// The reports to count. Contacts must be later than the known ones: two hubs would exchange
+    /// different contacts of one time for ever.
+    public Map<ReplicaId, Stability.Report> news(PeerMessage.EdgeReports message) {
+        var news = new TreeMap<>(message.reports());
+        news.replaceAll((edge, report) -> {
+            var known = timeOfContacts(context.stability.wholeReportOf(edge));
+            return timeOfContacts(report).compareTo(known) > 0
+                    ? report
+                    : new Stability.Report(report.clock(), report.floor(), report.time());
+        });
+        return news;
+    }
+
+    private static HybridTime timeOfContacts(Stability.Report report) {
+        return report.contacts().map(Stability.Contacts::time).orElse(HybridTime.ZERO);
     }
 
     /// Confirms reports that this replica has been given to count. Those of an edge whose join is
