@@ -1,6 +1,7 @@
 package io.minidote.replica;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Capability;
 import io.minidote.budget.Price;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.DataTypes;
@@ -31,10 +32,24 @@ public final class ChangeSize {
         return size;
     }
 
-    public static ChangeSize ofOperation(Object operation) {
+    /// The size of an operation that the node has made of stored elements.
+    ///
+    /// [BulkEntries] count as their leaves, and not for [#longest], if the format level has their
+    /// effects. Below that level each element becomes an object.
+    public static ChangeSize ofOperation(Object operation, int level) {
         var size = new ChangeSize();
-        OperationWalk.forEach(operation, size::add);
+        var staysInBulk = Capability.BULK_VALUES.isIn(level);
+        OperationWalk.forEach(operation, item -> !(staysInBulk && size.addIfBulk(item)), size::add);
         return size;
+    }
+
+    private boolean addIfBulk(Object item) {
+        if (!(item instanceof BulkEntries.Shown shown)) {
+            return false;
+        }
+        elements += shown.bulk().size();
+        bytes += shown.bulk().bytes();
+        return true;
     }
 
     private void add(Object element) {
@@ -44,9 +59,6 @@ public final class ChangeSize {
         } else if (element instanceof Elements elements) {
             bytes += elements.weight();
             longest = Math.max(longest, elements.longest());
-        } else if (element instanceof BulkEntries.Shown shown) {
-            elements += shown.bulk().size();
-            bytes += shown.bulk().bytes();
         } else if (element instanceof DataType<?, ?, ?> type) {
             DataTypes.demandListed(type);
         }

@@ -6,7 +6,6 @@ import io.minidote.base.NullCheck;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Elements;
 import io.minidote.crdt.Registers;
-import io.minidote.crdt.entries.BulkEntries;
 import java.lang.reflect.Method;
 import java.lang.reflect.RecordComponent;
 import java.util.Collection;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// Walks through an operation of any data type. Operations are records of byte strings, numbers,
@@ -33,27 +33,34 @@ public final class OperationWalk {
 
     private OperationWalk() {}
 
-    /// Passes `item` to `action`, then everything in it, in a fixed order. [BulkEntries] are one
-    /// item. Only the node itself makes them, so none gets a fingerprint.
+    /// Passes `item` to `action`, then everything in it, in a fixed order.
     public static void forEach(Object item, Consumer<Object> action) {
+        forEach(item, _ -> true, action);
+    }
+
+    /// @param enters false for an item that the walk skips with everything in it
+    static void forEach(Object item, Predicate<Object> enters, Consumer<Object> action) {
+        if (!enters.test(item)) {
+            return;
+        }
         action.accept(item);
         switch (item) {
-            case Bytes _, BulkEntries.Shown _ -> {}
+            case Bytes _ -> {}
             case Record _ ->
                     COMPONENTS
                             .get(item.getClass())
-                            .forEach(each -> forEach(read(each, item), action));
-            case Collection<?> all -> all.forEach(each -> forEach(each, action));
+                            .forEach(each -> forEach(read(each, item), enters, action));
+            case Collection<?> all -> all.forEach(each -> forEach(each, enters, action));
             case Map<?, ?> all ->
                     all.forEach((key, value) -> {
-                        forEach(key, action);
-                        forEach(value, action);
+                        forEach(key, enters, action);
+                        forEach(value, enters, action);
                     });
             case Map.Entry<?, ?> entry -> {
-                forEach(entry.getKey(), action);
-                forEach(entry.getValue(), action);
+                forEach(entry.getKey(), enters, action);
+                forEach(entry.getValue(), enters, action);
             }
-            case Optional<?> one -> one.ifPresent(each -> forEach(each, action));
+            case Optional<?> one -> one.ifPresent(each -> forEach(each, enters, action));
             default -> {}
         }
     }

@@ -21,6 +21,7 @@ import io.minidote.crdt.entries.BulkForm;
 import io.minidote.crdt.entries.BulkList;
 import io.minidote.crdt.pieces.Description;
 import io.minidote.execution.Draft;
+import io.minidote.replica.ChangeSize;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -458,6 +459,20 @@ class BulkValuesTest {
                         new Stamp(dot, dot, VectorClock.EMPTY, new HybridTime(1)));
 
         assertThat(string.weight()).isLessThanOrEqualTo(ByteTree.SMALL_BYTES);
+    }
+
+    @Test
+    void bulkAddIsChargedAsAnOrdinaryOneBelowItsLevel() {
+        var members =
+                IntStream.range(0, 100)
+                        .mapToObj(i -> new ScoredSet.Scored(i, Bytes.of(i)))
+                        .toList();
+        var bulk = ScoredSet.Operation.Add.of(members);
+        var ordinary = new ScoredSet.Operation.Add(Map.copyOf(bulk.scores()));
+        var listed = ChangeSize.ofOperation(ordinary, BULK).heap();
+
+        assertThat(ChangeSize.ofOperation(bulk, BULK - 1).heap()).isEqualTo(listed);
+        assertThat(ChangeSize.ofOperation(bulk, BULK).heap()).isLessThan(listed / 2);
     }
 
     // --- foreign bytes

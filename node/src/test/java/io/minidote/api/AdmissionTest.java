@@ -9,6 +9,7 @@ import io.minidote.crdt.Edit;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.RecursiveResetMap;
+import io.minidote.crdt.ScoredSet;
 import io.minidote.crdt.Sequence;
 import io.minidote.crdt.StringValue;
 import io.minidote.link.MemoryNetwork;
@@ -20,6 +21,7 @@ import io.minidote.replica.NamedRequest;
 import io.minidote.replica.RequestId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -146,6 +148,33 @@ class AdmissionTest {
                 .hasMessage(NamedRequest.USED.why());
         assertThat(db.read(new Key<>(B, Bytes.of("once"), StringValue.TYPE)).value().text())
                 .isEqualTo("x");
+    }
+
+    /// An add of enough members to be made in bulk.
+    private static Change<?, ?, ?> addMany(Bytes last) {
+        var members = new ArrayList<ScoredSet.Scored>();
+        for (var i = 0; i < 100; i++) {
+            members.add(new ScoredSet.Scored(i, Bytes.of(i)));
+        }
+        members.add(new ScoredSet.Scored(0, last));
+        return new Change<>(
+                new Key<>(B, Bytes.of("many"), ScoredSet.TYPE),
+                ScoredSet.Operation.Add.of(members));
+    }
+
+    @Test
+    void noMemberOfABulkAddExceedsTheLimit() {
+        db.update(List.of(addMany(LONGEST)));
+        assertRefused(addMany(TOO_LONG), "limit.value");
+    }
+
+    @Test
+    void otherBulkAddUnderAUsedIdIsRefused() {
+        var id = RequestId.of("bulk");
+        db.session().update(List.of(addMany(Bytes.of("x"))), id);
+        db.session().update(List.of(addMany(Bytes.of("x"))), id);
+        assertThatThrownBy(() -> db.session().update(List.of(addMany(Bytes.of("y"))), id))
+                .hasMessage(NamedRequest.USED.why());
     }
 
     private static void raise(String key) {

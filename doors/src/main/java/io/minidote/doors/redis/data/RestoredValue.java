@@ -34,7 +34,7 @@ sealed interface RestoredValue {
         if (!Payload.isWhole(payload)) {
             return new Invalid(Dumps.NOT_WHOLE);
         }
-        // A copy without the seal, a text, and long strings that take twice their size.
+        // The decoded elements, a text, and long strings that take twice their size.
         Charges.bytes(4L * payload.length());
         return switch (Payload.readValues(payload)) {
             case Decoded.Malformed<List<Payload.Item<?, ?, ?>>> _ -> BAD_DATA;
