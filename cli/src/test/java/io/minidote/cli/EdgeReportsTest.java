@@ -57,6 +57,10 @@ class EdgeReportsTest {
             assertThat(status(edge))
                     .contains(" serves;", "this edge is offline; last contact ", "1 update has")
                     .doesNotContain("sources");
+            assertThat(succeed(nodeE, "members", "--json"))
+                    .as("the last report of an earlier uplink says nothing about its lag")
+                    .contains("cut_off")
+                    .doesNotContain("lacks_updates", "lag_seconds");
             assertThat(metrics("shop"))
                     .contains("\nminidote_uplink_up 0", "\nminidote_uplink_unsent_updates 1")
                     .doesNotContain("\nminidote_link_up", "\nminidote_member_lag_seconds");

@@ -10,9 +10,11 @@ import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.membership.JoinDecision;
+import io.minidote.membership.Membership;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Carries out what [JoinDecision] decides, and admits other replicas.
 final class JoinHandler {
@@ -20,6 +22,10 @@ final class JoinHandler {
     private static final String NEEDS_LEVEL =
             "an edge needs format level %d: upgrade all hubs, and release a hold of the level"
                     .formatted(Capability.EDGES.level());
+
+    private static final String IS_FULL =
+            "the cluster has %d members, and admits no further edge: forget one that is gone, or use another cluster"
+                    .formatted(Membership.MOST_MEMBERS);
 
     private final ReplicaContext context;
     private final Writer writer;
@@ -148,6 +154,10 @@ final class JoinHandler {
             context.send(replica.name(), new PeerMessage.Refused(NEEDS_LEVEL));
             return;
         }
+        if (role.isEdge() && isFullFor(replica.name())) {
+            context.send(replica.name(), new PeerMessage.Refused(IS_FULL));
+            return;
+        }
         var refusal =
                 context.removalDecision.keepsOut(
                         replica, brings, context.membership(), context.delivered());
@@ -160,6 +170,16 @@ final class JoinHandler {
                 && writer.issue(new Transaction.Joined(replica, brings, role)).isEmpty()) {
             upgradeHandler.joined(replica);
         }
+    }
+
+    /// A node that has been a member may always return, because it may have unsent writes.
+    private boolean isFullFor(String name) {
+        var membership = context.membership();
+        return membership.remaining().size() >= Membership.MOST_MEMBERS
+                && Stream.concat(
+                                membership.members().stream(),
+                                membership.retired().keySet().stream())
+                        .noneMatch(known -> known.name().equals(name));
     }
 
     /// Whether `asker` may receive this replica's state.

@@ -53,6 +53,9 @@ public record Membership(
         SortedSet<ReplicaId> ended,
         NavigableMap<ReplicaId, Role> edges) {
 
+    /// The largest supported number of members. Hubs admit no further edge.
+    public static final int MOST_MEMBERS = 100;
+
     public static final Membership NONE =
             new Membership(
                     0,

@@ -2,9 +2,12 @@ package io.minidote.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.ExchangeLimits;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.membership.Release;
 import io.minidote.replica.Input;
@@ -88,6 +91,24 @@ class EdgeAdmissionTest extends EdgeScenario {
 
         assertThat(progress(hubs.add("x", "", "a")))
                 .contains("limit.transaction is 4096 bytes at this edge");
+    }
+
+    @Test
+    void fullClusterAdmitsNoFurtherEdge() {
+        for (var i = members(a).members().size(); i < 100; i++) {
+            var ask = new PeerMessage.AskToJoin(VectorClock.EMPTY, Role.edge(""));
+            a.step(
+                    new Input.Received(
+                            new Envelope(new ReplicaId("e" + i, 1), members(a).cluster(), ask)));
+        }
+        var late = links.add("late", "", "a");
+        assertThat(progress(late)).contains("the cluster has 100 members");
+        assertThat(members(a).members()).hasSize(100);
+
+        a.forget("e99");
+        pass(5_000);
+        assertThat(late.replica.serves()).isTrue();
+        assertThat(links.add("e99", "", "a").replica.serves()).as("a returning edge").isTrue();
     }
 
     @Test

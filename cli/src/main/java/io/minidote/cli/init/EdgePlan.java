@@ -1,6 +1,7 @@
 package io.minidote.cli.init;
 
 import io.minidote.base.Excerpt;
+import io.minidote.membership.Membership;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -16,7 +17,6 @@ record EdgePlan(List<Member> edges) {
     static final String FILE = "edges.txt";
     static final EdgePlan NONE = new EdgePlan(List.of());
 
-    private static final int MOST_MEMBERS = 100;
     private static final String HEADING =
             "# The edges of this folder. Delete the line of an edge that has left or was expelled.\n";
 
@@ -129,10 +129,10 @@ record EdgePlan(List<Member> edges) {
                         edge.name());
             }
         }
-        if (names.size() > MOST_MEMBERS) {
+        if (names.size() > Membership.MOST_MEMBERS) {
             throw new InitRefused(
                     "the hubs and edges would be %d, but a cluster has at most %d members; delete former edges from %s, or make a further cluster",
-                    names.size(), MOST_MEMBERS, FILE);
+                    names.size(), Membership.MOST_MEMBERS, FILE);
         }
     }
 

@@ -83,14 +83,15 @@ public record MembersReport(
             if (isAwaited) {
                 listed.add(id.name());
             }
+            var isCurrent = known.filter(this::isEarlierUplink).isEmpty();
             others.add(
                     new Other(
                             id.name(),
                             Optional.of(id),
                             member.map(each -> state(each, known)).orElse(JOINING),
                             member,
-                            known,
-                            Optional.ofNullable(lags.get(id)),
+                            known.filter(_ -> isCurrent),
+                            Optional.ofNullable(lags.get(id)).filter(_ -> isCurrent),
                             known.isPresent() || isAwaited ? link(id.name()) : Optional.empty()));
         }
         for (var peer : link.map(LinkStatus::peers).orElseGet(TreeMap::new).entrySet()) {
@@ -101,6 +102,14 @@ public record MembersReport(
             }
         }
         return others;
+    }
+
+    /// Its last report shows no lag: it gets the updates of this edge through the present uplink.
+    private boolean isEarlierUplink(PeerState peer) {
+        var membership = replica.membership();
+        return membership.isEdge(replica.self())
+                && !membership.isEdge(peer.replica())
+                && !peer.connected();
     }
 
     /// The state in one word. A member that has joined and has no data yet sends no reports.
