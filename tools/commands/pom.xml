@@ -28,6 +28,10 @@
         </dependency>
         <dependency>
             <groupId>io.minidote</groupId>
+            <artifactId>minidote-local</artifactId>
+        </dependency>
+        <dependency>
+            <groupId>io.minidote</groupId>
             <artifactId>minidote-torture</artifactId>
         </dependency>
         <dependency>

@@ -6,6 +6,7 @@ module io.minidote.commands {
     requires io.minidote.benchmark;
     requires io.minidote.client;
     requires io.minidote.history;
+    requires io.minidote.local;
     requires io.minidote.sim;
     requires io.minidote.torture;
 
