@@ -44,6 +44,9 @@ final class StrongOperator {
 
     private int rounds;
 
+    /// The members' updates that all nodes together had at the latest round.
+    private long delivered;
+
     StrongOperator(Run run, Nodes nodes, Chance chance, Workload workload) {
         this.run = run;
         this.nodes = nodes;
@@ -131,6 +134,7 @@ final class StrongOperator {
                         && !awaitsDonor()
                         && !onlyAwaitsDisk()
                         && !beginAwaitsDisk()
+                        && !catchesUp(members)
                         && ++rounds == PATIENCE)
                 || needsRestart(node, members)) {
             node.published().strong().group().ifPresent(group -> run.tell(stuck(group, members)));
@@ -187,6 +191,18 @@ final class StrongOperator {
                 .allMatch(node -> answered.contains(node.self()) || node.lacksDiskForState());
     }
 
+    /// Whether a node has delivered updates of members since the latest round. The clients have
+    /// stopped, so these are a backlog, for which the begin of a group and its calls wait.
+    private boolean catchesUp(Set<ReplicaId> members) {
+        var before = delivered;
+        delivered =
+                nodes.stream()
+                        .map(node -> node.published().clock())
+                        .flatMapToLong(clock -> members.stream().mapToLong(clock::get))
+                        .sum();
+        return delivered > before;
+    }
+
     /// A group begins when all members know it, and so waits for a node that rests after a full
     /// disk.
     private boolean beginAwaitsDisk() {
@@ -199,7 +215,7 @@ final class StrongOperator {
 
     /// In a chain a member can't know the data of all others, so it may have no advice.
     private Event.GroupStuck stuck(ReplicaId group, Set<ReplicaId> members) {
-        var delivered =
+        var decided =
                 nodes.stream()
                         .mapToLong(node -> node.published().clock().get(group))
                         .max()
@@ -207,7 +223,7 @@ final class StrongOperator {
         return new Event.GroupStuck(
                 group,
                 run.groups.hasLostMajority(group, members)
-                        || run.groups.hasLostKeepers(group, members, delivered),
+                        || run.groups.hasLostKeepers(group, members, decided),
                 isChain ? List.of() : run.groups.withoutAdvice(group, members));
     }
 
