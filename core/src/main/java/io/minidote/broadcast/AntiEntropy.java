@@ -233,9 +233,24 @@ public final class AntiEntropy {
     /// Whether a replica is connected, and has reported within this time.
     public boolean reaches(ReplicaId replica, Duration within) {
         var peer = peers.get(replica);
-        return peer != null
-                && peer.connected
-                && peer.reported.filter(at -> at.plus(within).isAfter(now)).isPresent();
+        return peer != null && reaches(peer, within);
+    }
+
+    /// All peers that this replica [#reaches], in their order. The caller may change the list.
+    public List<ReplicaId> reached(Duration within) {
+        var reached = new ArrayList<ReplicaId>(peers.size());
+        for (var peer : peers.values()) {
+            if (reaches(peer, within)) {
+                reached.add(peer.id);
+            }
+        }
+        return reached;
+    }
+
+    private boolean reaches(PeerExchange peer, Duration within) {
+        return peer.connected
+                && peer.reported.isPresent()
+                && peer.reported.get().plus(within).isAfter(now);
     }
 
     /// Counts the latest report of a connected peer as if it had arrived again.

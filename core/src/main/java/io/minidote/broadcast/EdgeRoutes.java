@@ -3,6 +3,7 @@ package io.minidote.broadcast;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -25,7 +26,7 @@ public final class EdgeRoutes {
 
     private boolean isEdge;
     private Set<ReplicaId> hubs = Collections.emptySet();
-    private Set<ReplicaId> edges = Collections.emptySet();
+    private Set<ReplicaId> edges = Collections.emptySet(); // never iterated
 
     /// At a hub: the latest events of edges that have arrived from an edge.
     private VectorClock received = VectorClock.EMPTY;
@@ -40,7 +41,7 @@ public final class EdgeRoutes {
     public void use(boolean isEdge, Set<ReplicaId> hubs, Set<ReplicaId> edges) {
         this.isEdge = isEdge;
         this.hubs = hubs;
-        this.edges = edges;
+        this.edges = new HashSet<>(edges);
         for (var origin : received.replicas()) {
             received = edges.contains(origin) ? received : received.cutTo(origin, 0);
         }
@@ -62,7 +63,7 @@ public final class EdgeRoutes {
     }
 
     boolean servesAny() {
-        return hasCarriers() && peers.keySet().stream().anyMatch(edges::contains);
+        return hasCarriers() && !Collections.disjoint(edges, peers.keySet());
     }
 
     /// The origins that a peer may subscribe to. Frames cross the link of an edge only after their

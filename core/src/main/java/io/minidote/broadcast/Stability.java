@@ -53,12 +53,6 @@ public final class Stability {
                     contacts.filter(newer -> !isAfter(other.contacts, newer)).or(other::contacts));
         }
 
-        /// The floor and the time that both have reached.
-        private Report meet(Report other) {
-            var common = floor.meet(other.floor);
-            return new Report(common, common, other.time.compareTo(time) < 0 ? other.time : time);
-        }
-
         /// The same without the parts that have a later time.
         private Report upTo(HybridTime horizon) {
             var isAhead = time.compareTo(horizon) > 0;
@@ -114,8 +108,15 @@ public final class Stability {
     /// its writes.
     private @Nullable ReplicaId latest;
 
-    /// The floor and the time that all other members have in common; null if unknown.
+    /// The floor and the time that all other members have in common; null if unknown. The floor may
+    /// be a larger one that is stable.
     private @Nullable Report ofOthers;
+
+    /// The member that had the lowest floor in the latest search.
+    private @Nullable ReplicaId lowest;
+
+    /// The floor that was added to the stable events last.
+    private VectorClock added = VectorClock.EMPTY;
 
     /// The time that all members have reached by their counted reports.
     private HybridTime time = HybridTime.ZERO;
@@ -248,31 +249,56 @@ public final class Stability {
             compared = List.copyOf(members);
             hasProgress = true;
             latest = null;
+            lowest = null;
             ofOthers = null;
         }
         if (hasProgress && !compared.isEmpty()) {
             hasProgress = false;
-            var common = common();
-            time = common.time();
-            stable = stable.join(common.floor());
+            compare();
         }
         return stable;
     }
 
-    /// The floor and the time that all members have reached. While only one of them advances, the
-    /// cost does not depend on their number.
-    private Report common() {
+    /// Finds the floor and the time that all members have reached. While only one of them advances,
+    /// the cost does not depend on their number.
+    private void compare() {
         if (latest == null || ofOthers == null && !compared.contains(latest)) {
             latest = compared.getFirst();
         }
         if (ofOthers == null) {
-            for (var member : compared) {
-                if (!member.equals(latest)) {
-                    ofOthers = ofOthers == null ? of(member) : ofOthers.meet(of(member));
+            ofOthers = ofAllBut(latest);
+        }
+        var one = of(latest);
+        var others = ofOthers == null ? one : ofOthers;
+        time = earlier(one.time(), others.time());
+        if (others.floor() != added) {
+            added = others.floor().meet(one.floor());
+            stable = stable.join(added);
+        }
+    }
+
+    /// While the floor of one member is stable, no other floor has an effect. So an absent member
+    /// saves the comparison of the clocks.
+    private @Nullable Report ofAllBut(ReplicaId one) {
+        var held = lowest == null || lowest.equals(one) ? null : counted(lowest);
+        var isHeld = held != null && stable.covers(held);
+        var floor = isHeld ? held : null;
+        var earliest = new HybridTime(Long.MAX_VALUE);
+        for (var member : compared) {
+            if (!member.equals(one)) {
+                var its = of(member);
+                earliest = earlier(earliest, its.time());
+                if (!isHeld) {
+                    floor = floor == null ? its.floor() : floor.meet(its.floor());
+                    lowest = floor == its.floor() ? member : lowest;
                 }
             }
         }
-        return ofOthers == null ? of(latest) : ofOthers.meet(of(latest));
+        return floor == null ? null : new Report(floor, floor, earliest);
+    }
+
+    private static HybridTime earlier(HybridTime one, HybridTime other) {
+        return other.compareTo(one) < 0 ? other : one;
     }
 
     private void count(ReplicaId from, Report report) {

@@ -30,6 +30,7 @@ final class AbsentEdges {
     private final Duration recordEvery;
 
     private Instant looked = Instant.EPOCH;
+    private Instant nextLook = Instant.EPOCH;
     private Duration unrecorded = Duration.ZERO;
 
     AbsentEdges(ReplicaContext context, Writer writer) {
@@ -41,14 +42,14 @@ final class AbsentEdges {
     }
 
     void step() {
-        if (!context.membership().hasEdges() || context.settings.isEdge()) {
+        if (!context.membership().hasEdges()
+                || context.settings.isEdge()
+                || context.time.steady().isBefore(nextLook)) {
             return;
         }
         var passed = Duration.between(looked, context.time.steady());
-        if (passed.compareTo(context.time.greetings(1)) < 0) {
-            return;
-        }
         looked = context.time.steady();
+        nextLook = looked.plus(context.time.greetings(1));
         if (context.lifecycle.isActive()) {
             var isCounting = isCounting();
             endAbsences(isCounting);

@@ -118,8 +118,8 @@ final class Acknowledgements {
     private List<VectorClock> reports() {
         var membership = context.published().membership();
         return context.antiEntropy().peers().stream()
-                .filter(peer -> membership.contains(peer.replica()))
-                .filter(peer -> !membership.isEdge(peer.replica()))
+                .filter(peer ->
+                        membership.contains(peer.replica()) && !membership.isEdge(peer.replica()))
                 .map(peer -> membership.completed(peer.clock()))
                 .sorted(Comparator.comparingLong(clock -> clock.get(context.self)))
                 .toList();

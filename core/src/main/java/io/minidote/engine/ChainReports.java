@@ -1,5 +1,6 @@
 package io.minidote.engine;
 
+import io.minidote.broadcast.Chain;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
@@ -35,7 +36,10 @@ final class ChainReports {
 
     /// Sends the new marks, once their frames are on disk: after a crash, lost dots are used again.
     void send() {
-        var chains = context.outbox.chains.after(reported);
+        var chains =
+                reported.equals(context.delivered())
+                        ? new TreeMap<ReplicaId, Chain>()
+                        : context.outbox.chains.after(reported);
         reported = context.delivered();
         if (rounds++ % WHOLE_EVERY == 0) {
             context.outbox.chains.ends().forEach(chains::putIfAbsent);

@@ -14,10 +14,12 @@ import io.minidote.engine.uplink.AdoptedStability;
 import io.minidote.engine.uplink.ForwardedReports;
 import io.minidote.engine.uplink.QuietLinks;
 import io.minidote.engine.write.Writer;
+import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
 import io.minidote.membership.RunHistory;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -51,6 +53,7 @@ final class PeerReports {
     final ForwardedReports forwarded;
     private final AdoptedStability adopted;
 
+    private Greeted greeted = new Greeted(Membership.NONE, List.of(), List.of());
     private Instant nextHello = Instant.EPOCH;
     private Instant nextReport = Instant.EPOCH;
     private Instant nextLook = Instant.EPOCH;
@@ -136,22 +139,35 @@ final class PeerReports {
         var names = new TreeSet<>(context.connected);
         names.addAll(context.joinDecision.heard(context.time.steady()));
         names.addAll(quiet.peers());
-        var membership = context.published().membership();
-        var isEdge = context.settings.isEdge();
-        var needsHub = !isEdge || quiet.peers().isEmpty();
-        if (needsHub) {
+        var members = greetedMembers();
+        names.addAll(members.neighbours());
+        if (!context.settings.isEdge() || quiet.peers().isEmpty()) {
             names.addAll(context.settings.peers());
-        }
-        for (var member : membership.members()) {
-            if (membership.isEdge(member)
-                    ? context.settings.role().sharesSiteWith(membership.role(member))
-                    : needsHub) {
-                names.add(member.name());
-            }
+            names.addAll(members.hubs());
         }
         names.remove(context.self.name());
         var round = new Round();
         names.stream().filter(name -> !maySkip(name, round)).forEach(name -> greet(name, round));
+    }
+
+    /// The names of the members that this replica may dial, including leaving ones.
+    ///
+    /// @param neighbours the edges at the site of this edge
+    private record Greeted(Membership of, List<String> hubs, List<String> neighbours) {}
+
+    private Greeted greetedMembers() {
+        var membership = context.published().membership();
+        if (greeted.of() != membership) {
+            greeted = new Greeted(membership, new ArrayList<>(), new ArrayList<>());
+            for (var member : membership.members()) {
+                if (!membership.isEdge(member)) {
+                    greeted.hubs().add(member.name());
+                } else if (context.settings.role().sharesSiteWith(membership.role(member))) {
+                    greeted.neighbours().add(member.name());
+                }
+            }
+        }
+        return greeted;
     }
 
     private boolean maySkip(String peer, Round round) {
@@ -187,7 +203,7 @@ final class PeerReports {
                 var whole = forHubs();
                 var isEdge = context.settings.isEdge();
                 var hears = new TreeSet<>(whole.hears());
-                hears.removeIf(it -> !isEdge && !context.membership().counts(context.self, it));
+                hears.removeIf(it -> !isEdge && !context.counts(it));
                 forEdges =
                         new ReportState(
                                 whole.clock(),

@@ -51,10 +51,9 @@ final class RelayedReports {
 
     /// The other remaining members whose own reports arrive.
     static List<ReplicaId> reached(ReplicaContext context) {
-        var within = context.time.greetings(SILENT_AFTER);
-        return context.membership().remaining().stream()
-                .filter(member -> context.antiEntropy().reaches(member, within))
-                .toList();
+        var reached = context.antiEntropy().reached(context.time.greetings(SILENT_AFTER));
+        reached.removeIf(peer -> !context.membership().remains(peer));
+        return reached;
     }
 
     /// Asks the next of the peers that hear any silent member. That peer asks its own peers in the
@@ -65,7 +64,8 @@ final class RelayedReports {
         }
         var exchange = context.antiEntropy();
         var silent = new TreeSet<>(context.membership().hubs());
-        var reached = reached(context).stream().filter(silent::contains).toList();
+        var within = context.time.greetings(SILENT_AFTER);
+        var reached = silent.stream().filter(hub -> exchange.reaches(hub, within)).toList();
         silent.remove(context.self);
         reached.forEach(silent::remove);
         rounds++;

@@ -91,6 +91,9 @@ public final class Replica {
     private final PushPause pushPause = new PushPause();
     private boolean captureWanted;
 
+    /// The latest stable clock that was found to be delivered. It stays so.
+    private VectorClock checkedStable = VectorClock.EMPTY;
+
     /// Replicas of other clusters that have sent messages, in words; at most [#MOST_STRANGERS] are
     /// remembered.
     private final SortedSet<String> strangers = new TreeSet<>();
@@ -717,11 +720,14 @@ public final class Replica {
         peerReports.countOwn();
         context.stabilizeUnopposed();
         var stable = context.stability.advance(context.delivered(), strongHandler.writers());
-        Invariant.check(
-                context.delivered().covers(stable),
-                "%s is stable, but only %s is delivered",
-                stable,
-                context.delivered());
+        if (stable != checkedStable) {
+            checkedStable = stable;
+            Invariant.check(
+                    context.delivered().covers(stable),
+                    "%s is stable, but only %s is delivered",
+                    stable,
+                    context.delivered());
+        }
         context.changed |=
                 context.state.stabilize(stable, context.delivered(), context.time.steady());
         var ahead = context.time.ofDay().plus(context.settings.maxDrift());

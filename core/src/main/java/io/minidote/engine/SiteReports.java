@@ -15,6 +15,7 @@ import io.minidote.membership.Membership;
 import io.minidote.membership.Upgrade;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,7 +41,7 @@ final class SiteReports {
     private final QuietLinks quiet;
 
     /// By the names of the peers.
-    private final Map<String, ReportChannel> channels = new TreeMap<>();
+    private final Map<String, ReportChannel> channels = new HashMap<>(); // its order has no effect
 
     /// The members that get such reports, and the same by name.
     private final Set<ReplicaId> receivers = new TreeSet<>();

@@ -12,6 +12,7 @@ import io.minidote.replica.Response;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /// Announces to the members what this replica accepts, and what a joining one accepts: see
 /// [Upgrade].
@@ -29,6 +30,9 @@ final class UpgradeHandler {
 
     /// Whether the level must be held before this replica announces anything.
     private boolean wantsHold;
+
+    /// The latest announcements to which this replica had nothing to add.
+    private @Nullable Upgrade settled;
 
     UpgradeHandler(ReplicaContext context, Writer writer) {
         this.context = context;
@@ -123,12 +127,17 @@ final class UpgradeHandler {
 
     private void announceLevel() {
         var upgrade = context.state.upgrade();
+        if (upgrade == settled) {
+            return; // nearly always
+        }
         var largest = context.settings.limits().transactionBytes();
         var isKnown = upgrade.largest().getOrDefault(context.self, 0) == largest;
         var required = upgrade.requiredBy(context.self);
-        if (!release.announces()
-                || isKnown && required >= release.level() // nearly always
-                || !context.membership().remains(context.self)
+        if (!release.announces() || isKnown && required >= release.level()) {
+            settled = upgrade;
+            return;
+        }
+        if (!context.membership().remains(context.self)
                 || context.lifecycle.hasEnded()
                 || context.lifecycle.isLeaving()) {
             return;

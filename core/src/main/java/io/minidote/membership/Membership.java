@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /// The members of the cluster. Only delivered transactions and merges change it, so replicas that
@@ -44,6 +43,8 @@ import java.util.stream.Stream;
 /// @param ended the forgotten replicas that can't do anything again: they have left by themselves,
 ///   or their disks are destroyed
 /// @param edges the members that are edges, with their roles. All others are hubs
+/// @param hubs the remaining members that are no edges. The constructor derives them, because they
+///   are read with each step
 public record Membership(
         long cluster,
         NavigableMap<ReplicaId, SortedSet<ReplicaId>> joins,
@@ -51,7 +52,8 @@ public record Membership(
         NavigableMap<ReplicaId, Retirement> retired,
         NavigableMap<ReplicaId, Long> reissued,
         SortedSet<ReplicaId> ended,
-        NavigableMap<ReplicaId, Role> edges) {
+        NavigableMap<ReplicaId, Role> edges,
+        SortedSet<ReplicaId> hubs) {
 
     /// The largest supported number of members. Hubs admit no further edge.
     public static final int MOST_MEMBERS = 100;
@@ -93,6 +95,29 @@ public record Membership(
         reissued = Collections.unmodifiableNavigableMap(new TreeMap<>(reissued));
         ended = Collections.unmodifiableSortedSet(new TreeSet<>(ended));
         edges = Collections.unmodifiableNavigableMap(new TreeMap<>(edges));
+        var others = new TreeSet<>(joins.navigableKeySet());
+        others.removeAll(leaving.keySet());
+        others.removeAll(edges.keySet());
+        hubs = Collections.unmodifiableSortedSet(others);
+    }
+
+    public Membership(
+            long cluster,
+            NavigableMap<ReplicaId, SortedSet<ReplicaId>> joins,
+            NavigableMap<ReplicaId, NavigableMap<ReplicaId, Long>> leaving,
+            NavigableMap<ReplicaId, Retirement> retired,
+            NavigableMap<ReplicaId, Long> reissued,
+            SortedSet<ReplicaId> ended,
+            NavigableMap<ReplicaId, Role> edges) {
+        this(
+                cluster,
+                joins,
+                leaving,
+                retired,
+                reissued,
+                ended,
+                edges,
+                Collections.emptySortedSet());
     }
 
     public boolean contains(ReplicaId replica) {
@@ -155,11 +180,6 @@ public record Membership(
         return edges.getOrDefault(member, Role.HUB);
     }
 
-    /// The remaining members that are no edges.
-    public SortedSet<ReplicaId> hubs() {
-        return edges.isEmpty() ? remaining() : remaining(member -> !isEdge(member));
-    }
-
     /// Whether these are two edges at one site.
     public boolean shareSite(ReplicaId one, ReplicaId other) {
         return !one.equals(other) && role(one).sharesSiteWith(role(other));
@@ -167,7 +187,9 @@ public record Membership(
 
     /// The remaining edges at the site of `edge`, with that edge itself.
     public SortedSet<ReplicaId> siteOf(ReplicaId edge) {
-        return remaining(member -> member.equals(edge) || shareSite(edge, member));
+        var site = new TreeSet<>(remaining());
+        site.removeIf(member -> !member.equals(edge) && !shareSite(edge, member));
+        return Collections.unmodifiableSortedSet(site);
     }
 
     /// Whether `member` counts when `self` waits for members: a hub counts the hubs, and an edge
@@ -179,12 +201,6 @@ public record Membership(
     /// The remaining members that `self` [#counts], with itself.
     public SortedSet<ReplicaId> countedBy(ReplicaId self) {
         return isEdge(self) ? siteOf(self) : hubs();
-    }
-
-    private SortedSet<ReplicaId> remaining(Predicate<ReplicaId> which) {
-        var chosen = new TreeSet<>(remaining());
-        chosen.removeIf(which.negate());
-        return Collections.unmodifiableSortedSet(chosen);
     }
 
     // --- what transactions change

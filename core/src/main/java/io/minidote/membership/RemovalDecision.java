@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Decides how members are removed: because they leave, because an operator forgets them, or
 /// because their name has returned on a fresh disk.
@@ -39,7 +41,7 @@ public final class RemovalDecision {
     private final ReplicaId self;
     private final Duration silentAfter;
     private final Map<ReplicaId, Heard> heard = new TreeMap<>();
-    private final Map<ReplicaId, Told> told = new TreeMap<>();
+    private final Map<ReplicaId, Told> told = new HashMap<>(); // its order has no effect
     private final Newcomers newcomers = new Newcomers();
 
     /// No replica in [#heard] and [#told] becomes silent earlier.
@@ -51,8 +53,12 @@ public final class RemovalDecision {
     /// The start of the time in which this replica is excused, and could report without harm.
     private Optional<Instant> excusedSince = Optional.empty();
 
-    /// The members when all of them were heard; nothing once a replica has fallen silent.
-    private Optional<Membership> complete = Optional.empty();
+    /// The heard part of a membership.
+    private record Present(
+            Membership of, SortedSet<ReplicaId> members, SortedSet<ReplicaId> hubs) {}
+
+    /// Null once a replica has arrived or fallen silent.
+    private @Nullable Present present;
 
     /// The last answer of [#hears], while it is valid.
     private Optional<SortedSet<ReplicaId>> hears = Optional.empty();
@@ -79,7 +85,7 @@ public final class RemovalDecision {
         began = began.or(() -> Optional.of(now));
         if (!now.isBefore(nextSilence)) {
             if (heard.values().removeIf(each -> silent(each.last()))) {
-                complete = Optional.empty();
+                present = null;
                 hears = Optional.empty();
                 newcomers.retain(heard.keySet());
             }
@@ -106,16 +112,20 @@ public final class RemovalDecision {
         var before = heard.get(from);
         if (before != null || heard.size() < MOST_HEARD) {
             heard.put(from, new Heard(before == null ? now : before.since(), now));
-            hears = before == null ? Optional.empty() : hears;
+            if (before == null) {
+                present = null;
+                hears = Optional.empty();
+            }
         }
     }
 
     /// @param hears the replicas that the member `from` hears
     public void told(ReplicaId from, SortedSet<ReplicaId> hears, Membership membership) {
         if (membership.remains(from)) {
+            var report = new Told(from, now);
             for (var each : hears) {
                 if (membership.contains(each)) {
-                    told.put(each, new Told(from, now));
+                    told.put(each, report);
                 } else if (heard.containsKey(each)) {
                     newcomers.reported(each, from, now);
                 }
@@ -157,14 +167,27 @@ public final class RemovalDecision {
 
     /// The members that remain and are heard, this one included.
     public SortedSet<ReplicaId> heard(Membership membership) {
-        var heard = new TreeSet<>(membership.remaining());
-        heard.removeIf(each -> !hears(each));
-        return Collections.unmodifiableSortedSet(heard);
+        return present(membership).members();
     }
 
     /// The hubs among them.
     public SortedSet<ReplicaId> heardHubs(Membership membership) {
-        var heard = new TreeSet<>(membership.hubs());
+        return present(membership).hubs();
+    }
+
+    private Present present(Membership membership) {
+        if (present == null || present.of() != membership) {
+            present =
+                    new Present(
+                            membership,
+                            heardOf(membership.remaining()),
+                            heardOf(membership.hubs()));
+        }
+        return present;
+    }
+
+    private SortedSet<ReplicaId> heardOf(SortedSet<ReplicaId> members) {
+        var heard = new TreeSet<>(members);
         heard.removeIf(each -> !hears(each));
         return Collections.unmodifiableSortedSet(heard);
     }
@@ -181,13 +204,8 @@ public final class RemovalDecision {
 
     /// Whether all members remain and are heard.
     public boolean hearsAll(Membership membership) {
-        if (complete.filter(membership::equals).isEmpty()) {
-            complete =
-                    Optional.of(membership)
-                            .filter(all -> all.leaving().isEmpty())
-                            .filter(all -> all.members().stream().allMatch(this::hears));
-        }
-        return complete.isPresent();
+        return membership.leaving().isEmpty()
+                && heard(membership).size() == membership.joins().size();
     }
 
     private Instant lastHeard(ReplicaId replica) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class StabilityTest {
@@ -33,6 +35,39 @@ class StabilityTest {
         report(A, clock(5, 3), clock(5, 3));
         report(B, clock(4, 3), clock(5, 3));
         assertThat(stability.advance(clock(5, 3), List.of(A, B))).isEqualTo(clock(4, 3));
+    }
+
+    /// The shortcuts give the result of a comparison of all reports, also while members are absent,
+    /// join or leave.
+    @Test
+    void theResultIsTheMeetOfAllReportsInAnyOrder() {
+        var random = new Random(1);
+        var all = List.of(A, B, C, new ReplicaId("d", 4), new ReplicaId("e", 5));
+        var delivered = clock(100_000, 100_000);
+        var members = all;
+        var absent = C;
+        var expected = VectorClock.EMPTY;
+        for (var round = 1; round <= 20_000; round++) {
+            if (random.nextInt(40) == 0) {
+                members = all.subList(random.nextInt(3), 3 + random.nextInt(3));
+            }
+            absent = random.nextInt(20) == 0 ? all.get(random.nextInt(5)) : absent;
+            var from = all.get(random.nextInt(5));
+            if (!from.equals(absent)) {
+                var clock = clock(round + random.nextInt(9), round + random.nextInt(9));
+                report(from, clock, round + random.nextInt(9), delivered);
+            }
+            var stable = stability.advance(delivered, members);
+
+            var reports = members.stream().map(stability::reportOf).toList();
+            expected =
+                    expected.join(
+                            VectorClock.meet(
+                                    reports.stream().map(Stability.Report::floor).toList()));
+            assertThat(stable).isEqualTo(expected);
+            assertThat(reports.stream().map(Stability.Report::time).min(Comparator.naturalOrder()))
+                    .contains(stability.time());
+        }
     }
 
     @Test

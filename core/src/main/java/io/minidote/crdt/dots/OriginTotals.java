@@ -478,7 +478,9 @@ public sealed interface OriginTotals extends Weighed {
         var resets = DotSet.EMPTY;
         var entries = entries();
         for (var i = 0; i < entries.size(); i++) {
-            resets = resets.with(entries.get(i).awaitsStability());
+            if (!entries.get(i).live()) {
+                resets = resets.with(entries.get(i).awaitsStability());
+            }
         }
         return resets;
     }
@@ -491,6 +493,7 @@ public sealed interface OriginTotals extends Weighed {
     /// The sum of all increments that are neither undone nor counted in `bases`.
     default Number sum(List<Base> bases) {
         var sum = Sums.ZERO;
+        var small = 0L; // the totals of 32 bits, which need no object for each addition
         var entries = entries();
         for (var i = 0; i < entries.size(); i++) {
             var entry = entries.get(i);
@@ -501,9 +504,15 @@ public sealed interface OriginTotals extends Weighed {
                     from = base.total();
                 }
             }
-            sum = Sums.plus(sum, Sums.minus(entry.total, from));
+            if (entry.total instanceof Long total
+                    && total == total.intValue()
+                    && Sums.ZERO.equals(from)) {
+                small += total;
+            } else {
+                sum = Sums.plus(sum, Sums.minus(entry.total, from));
+            }
         }
-        return sum;
+        return Sums.plus(sum, small);
     }
 
     /// The elements of `bases` that count more than is undone here. The others will never count

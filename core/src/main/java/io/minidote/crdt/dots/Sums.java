@@ -67,6 +67,9 @@ public final class Sums {
     }
 
     public static long weight(Number sum) {
+        if (sum instanceof Long) {
+            return Weighed.object(8); // nearly always
+        }
         return switch (sum) {
             case BigInteger wide -> weight(wide);
             case MixedSum mixed -> mixed.weight();

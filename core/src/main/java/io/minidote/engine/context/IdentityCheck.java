@@ -44,6 +44,9 @@ public final class IdentityCheck {
     /// the wait for it.
     private final Map<ReplicaId, Instant> uncompared = new TreeMap<>();
 
+    /// Whether any of these waits may have an end. That for an unreachable member has none.
+    private boolean hasEnds;
+
     /// The uncompared members whose latest greeting had no event of this replica.
     private final SortedSet<ReplicaId> blank = new TreeSet<>();
 
@@ -114,6 +117,7 @@ public final class IdentityCheck {
     public void met(ReplicaId peer, Instant now) {
         if (!met.isEmpty() && met.add(peer)) {
             uncompared.put(peer, now.plus(COMPARING));
+            hasEnds = true;
         }
     }
 
@@ -128,6 +132,7 @@ public final class IdentityCheck {
         }
         uncompared.computeIfPresent(
                 member, (_, end) -> end.equals(Instant.MAX) ? now.plus(COMPARING) : end);
+        hasEnds |= isUncompared(member);
     }
 
     /// Whether a member may receive data before it has compared. Without an event of this replica
@@ -180,7 +185,10 @@ public final class IdentityCheck {
             until = until.plus(Duration.between(lastTick, now).minus(LONGEST_TICK));
         }
         lastTick = now;
-        uncompared.values().removeIf(end -> !now.isBefore(end));
+        if (hasEnds) {
+            uncompared.values().removeIf(end -> !now.isBefore(end));
+            hasEnds = uncompared.values().stream().anyMatch(Instant.MAX::isAfter);
+        }
         if (!isNameInUse && !now.isBefore(until)) {
             awaited.clear();
         }

@@ -50,6 +50,7 @@ import io.minidote.watch.BlockedUpdates;
 import io.minidote.watch.ChangedObjects;
 import io.minidote.watch.KeyChangeFeed;
 import io.minidote.watch.Watches;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -58,6 +59,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// The context that the handlers of one replica share: its identity, data and peers, its
 /// [ReplicaLifecycle] and its [ReplicaTime].
@@ -109,6 +111,7 @@ public final class ReplicaContext {
 
     private Membership listed = Membership.NONE;
     private List<ReplicaId> memberList = List.of();
+    private SortedSet<ReplicaId> countedMembers = Collections.emptySortedSet();
 
     /// Whether an interactive transaction is open or about to begin. Its updates will be concurrent
     /// with those that its view lacks.
@@ -265,11 +268,16 @@ public final class ReplicaContext {
     /// All members. The result is the same list until they change, so each step compares it
     /// cheaply.
     public List<ReplicaId> memberList() {
+        followMembers();
+        return memberList;
+    }
+
+    private void followMembers() {
         if (listed != membership()) {
             listed = membership();
             memberList = List.copyOf(listed.members());
+            countedMembers = listed.countedBy(self);
         }
-        return memberList;
     }
 
     /// The remaining members that are heard, including this replica.
@@ -280,11 +288,14 @@ public final class ReplicaContext {
     /// The number of members that come before this one for work that one member does for all. The
     /// heard hubs are first, in the order of their names. An edge that hears any hub waits for all.
     public int turn() {
-        var membership = membership();
+        var turn = settings.isEdge() && !heardHubs().isEmpty() ? membership().hubs().size() : 0;
         var heard = heardMembers();
-        var alike = heard.headSet(self).stream().filter(it -> membership.counts(self, it)).count();
-        var waitsForHubs = settings.isEdge() && !heard.stream().allMatch(membership::isEdge);
-        return (int) alike + (waitsForHubs ? membership.hubs().size() : 0);
+        for (var member : countedMembers()) {
+            if (member.compareTo(self) < 0 && heard.contains(member)) {
+                turn++;
+            }
+        }
+        return turn;
     }
 
     /// The hubs among them.
@@ -299,7 +310,8 @@ public final class ReplicaContext {
 
     /// The remaining members that this replica [#counts], including itself.
     public SortedSet<ReplicaId> countedMembers() {
-        return membership().countedBy(self);
+        followMembers();
+        return countedMembers;
     }
 
     /// The hub that this edge is connected to. It is empty at a hub.
@@ -315,11 +327,12 @@ public final class ReplicaContext {
         if (!membership.hasEdges() || settings.isEdge()) {
             return stability.stable();
         }
+        var leaving =
+                membership.leaving().keySet().stream()
+                        .filter(member ->
+                                membership.contains(member) && !membership.isEdge(member));
         var floors =
-                membership.members().stream()
-                        .filter(member -> !membership.isEdge(member))
-                        .map(stability::counted)
-                        .toList();
+                Stream.concat(membership.hubs().stream(), leaving).map(stability::counted).toList();
         return floors.isEmpty()
                 ? stability.stable()
                 : stability.stable().join(VectorClock.meet(floors));

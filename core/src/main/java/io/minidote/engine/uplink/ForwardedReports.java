@@ -5,6 +5,8 @@ import io.minidote.broadcast.Stability;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.membership.Membership;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -24,7 +26,10 @@ public final class ForwardedReports {
     private record Numbered(Stability.Report report, long number) {}
 
     private final ReplicaContext context;
-    private final Map<ReplicaId, Numbered> reports = new TreeMap<>();
+    private final Map<ReplicaId, Numbered> reports = new HashMap<>(); // iterated only to be sorted
+
+    /// The members to which [#reports] were reduced last.
+    private Membership known = Membership.NONE;
 
     /// The number of the latest change that each hub has confirmed.
     private final Map<ReplicaId, Long> confirmed = new TreeMap<>();
@@ -50,7 +55,10 @@ public final class ForwardedReports {
             reports.clear();
             return;
         }
-        reports.keySet().retainAll(membership.edges().keySet());
+        if (known != membership) {
+            known = membership;
+            reports.keySet().retainAll(membership.edges().keySet());
+        }
         membership.edges().keySet().forEach(this::number);
         var hubs = membership.hubs();
         confirmed.keySet().retainAll(hubs);

@@ -4,10 +4,12 @@ import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.MachineClocks;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.membership.Membership;
 import io.minidote.replica.EdgeStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +61,10 @@ public final class QuietLinks {
     private final Map<String, Link> links = new TreeMap<>();
 
     /// At a hub: the latest contact of each edge with any hub. At an edge: with each hub.
-    private final Map<ReplicaId, Instant> contacts = new TreeMap<>();
+    private final Map<ReplicaId, Instant> contacts = new HashMap<>(); // its order has no effect
+
+    /// The members to which [#contacts] were reduced last.
+    private Membership known = Membership.NONE;
 
     /// How far the time of day was ahead of the steady time in the latest round.
     private @Nullable Duration ahead;
@@ -159,7 +164,10 @@ public final class QuietLinks {
     }
 
     private void noteOtherHubs() {
-        contacts.keySet().retainAll(context.membership().members());
+        if (known != context.membership()) {
+            known = context.membership();
+            contacts.keySet().retainAll(known.members());
+        }
         var routes = context.antiEntropy().routes();
         if (!context.settings.isEdge()) {
             for (var hub : context.membership().hubs()) {

@@ -27,6 +27,10 @@ class ManyEdgesTest {
             new Key<>(Bytes.of("0"), Bytes.of("open"), AddWinsSet.TYPE);
     private static final Change<?, ?, ?> SALE =
             new Change<>(SALES, new StringValue.Operation.Increment(1));
+    private static final Change<?, ?, ?> ORDER =
+            new Change<>(
+                    new Key<>(Bytes.of("0"), Bytes.of("orders"), StringValue.TYPE),
+                    new StringValue.Operation.Increment(1));
 
     private long sales;
 
@@ -122,33 +126,41 @@ class ManyEdgesTest {
     void absentEdgesAddLittleToTheWritesOfHubs() {
         var writes = IS_LONG ? 200_000 : 2_000;
         var fleet = new Fleet(SECOND, DAY);
-        var _ = workOfWrites(fleet, writes); // for the compiler
-        var without = workOfWrites(fleet, writes);
-        for (var i = 0; i < 30; i++) {
-            fleet.enrol().update(SALE);
-            fleet.pass(SECOND);
-        }
-        fleet.edges.forEach(Fleet.Node::disconnect);
-        fleet.pass(SECOND.multipliedBy(10));
-        var _ = workOfWrites(fleet, writes);
-        var with = workOfWrites(fleet, writes);
+        var without = workOfWrites(fleet, SALE, writes);
+        addAbsentEdges(fleet, 1);
+        var withOne = workOfWrites(fleet, SALE, writes);
+        addAbsentEdges(fleet, 29);
+        var with = workOfWrites(fleet, SALE, writes);
+        var apart = workOfWrites(fleet, ORDER, writes);
         print("a write without edges", without, writes);
+        print("a write with 1 absent edge", withOne, writes);
         print("a write with 30 absent edges", with, writes);
+        print("the same to a counter that no edge has changed", apart, writes);
 
         assertThat(with.uplinkBytes()).isZero();
         assertThat((double) with.hubBytes()).isLessThan(1.2 * without.hubBytes());
         assertThat((double) with.allocated()).isLessThan(1.5 * without.allocated());
     }
 
-    private static Fleet.Work workOfWrites(Fleet fleet, int writes) {
-        return measure(
-                fleet,
+    private static void addAbsentEdges(Fleet fleet, int edges) {
+        for (var i = 0; i < edges; i++) {
+            fleet.enrol().update(SALE);
+            fleet.pass(SECOND);
+        }
+        fleet.edges.forEach(Fleet.Node::disconnect);
+        fleet.pass(SECOND.multipliedBy(10));
+    }
+
+    private static Fleet.Work workOfWrites(Fleet fleet, Change<?, ?, ?> change, int writes) {
+        Runnable work =
                 () -> {
                     for (var i = 0; i < writes; i++) {
-                        fleet.hubs.getFirst().update(SALE);
+                        fleet.hubs.getFirst().update(change);
                         fleet.pass(Duration.ofNanos(200_000));
                     }
-                });
+                };
+        work.run(); // for the compiler
+        return measure(fleet, work);
     }
 
     private static Fleet.Work measure(Fleet fleet, Runnable work) {
