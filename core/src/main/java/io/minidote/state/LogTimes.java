@@ -20,8 +20,12 @@ public final class LogTimes {
     /// For a log without marks.
     public static final LogTimes NONE = of(List.of());
 
-    /// Number of earlier periods among which a period looks for the one that it continues.
+    /// Number of earlier periods among which a period looks for the one that it continues. It looks
+    /// further if none of them ends within [#NEAR_MILLIS], as after a crash loop with a wrong
+    /// clock.
     public static final int CANDIDATES = 16;
+
+    private static final long NEAR_MILLIS = 600_000;
 
     /// Two jumps that differ by at most this cancel each other.
     private static final long SAME_MILLIS = 1_000;
@@ -118,7 +122,7 @@ public final class LogTimes {
         // A restart adds its downtime. Only a step back can't be a downtime itself.
         var tolerance = Math.max(SAME_MILLIS, (periods.get(right - 1).end - begin) / 10);
         var between = 0L;
-        for (var i = right - 1; i >= Math.max(0, right - CANDIDATES); i--) {
+        for (var i = right - 1; i >= 0 && (i >= right - CANDIDATES || least > NEAR_MILLIS); i--) {
             var period = periods.get(i);
             var distance = Math.abs(period.end - begin);
             var unexplained = Math.abs(period.end + between - begin);

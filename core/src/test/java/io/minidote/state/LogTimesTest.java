@@ -64,6 +64,16 @@ class LogTimesTest {
     }
 
     @Test
+    void crashLoopWithAWrongClockIsCorrected() {
+        period(0, 5, 10);
+        for (var start = 0; start < 100; start++) {
+            period(start - DAY, start - DAY, start - DAY + 1);
+        }
+        period(200, 205, 210);
+        assertThat(shown()).startsWith(5L).endsWith(205L).isSorted();
+    }
+
+    @Test
     void firstPeriodMayHaveBeenAhead() {
         period(DAY, DAY + 5, DAY + 10);
         period(10, 15, 20);

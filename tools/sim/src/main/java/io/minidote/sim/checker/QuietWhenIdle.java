@@ -4,7 +4,9 @@ import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.codec.PeerCodec;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// While no member issues an update, an edge costs at most [#BYTES] a second in both directions
 /// together. A second is one interval of greetings here.
@@ -30,6 +32,9 @@ final class QuietWhenIdle extends Checker {
 
     /// How far each replica's reported time was ahead of the virtual time, in milliseconds.
     private final Map<ReplicaId, Long> ahead = new TreeMap<>();
+
+    /// The replicas whose latest message had no agreed time.
+    private final Set<ReplicaId> undecided = new TreeSet<>();
 
     private long now;
     private long correctedUntil;
@@ -73,7 +78,12 @@ final class QuietWhenIdle extends Checker {
     private void told(ReplicaId at, PeerMessage.TimeOfDay time) {
         var millis = time.agreed().orElse(time.clock()).toEpochMilli() - now / 1_000;
         var before = ahead.put(at, millis);
-        if (before != null && Math.abs(millis - before) > JUMP_MILLIS) {
+        // Until a replica agrees, its messages show its clock, which may differ from its time.
+        var hasAgreed = time.agreed().isPresent() && undecided.remove(at);
+        if (time.agreed().isEmpty()) {
+            undecided.add(at);
+        }
+        if (hasAgreed || before != null && Math.abs(millis - before) > JUMP_MILLIS) {
             correctedUntil = now + CORRECTION_MICROS;
             isIdle = false;
         }
