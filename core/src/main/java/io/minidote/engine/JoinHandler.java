@@ -34,6 +34,9 @@ final class JoinHandler {
     private final UpgradeHandler upgradeHandler;
     private Instant nextStep = Instant.EPOCH;
 
+    /// Whether this edge fetches a state as soon as a hub has told it the time.
+    private boolean awaitsTime;
+
     JoinHandler(
             ReplicaContext context,
             Writer writer,
@@ -61,6 +64,10 @@ final class JoinHandler {
 
     /// Takes the next step of a replica that is not complete, if it is due.
     void stepIfDue() {
+        if (awaitsTime && !lacksTime()) {
+            awaitsTime = false;
+            nextStep = context.time.steady();
+        }
         if (!context.lifecycle.isComplete()
                 && !context.lifecycle.hasEnded()
                 && !context.time.steady().isBefore(nextStep)) {
@@ -108,9 +115,15 @@ final class JoinHandler {
                     new PeerMessage.AskToJoin(
                             context.published().clock(), context.settings.role()));
         });
-        if (context.lifecycle.phase() == Phase.EMPTY) {
+        awaitsTime = lacksTime();
+        if (context.lifecycle.phase() == Phase.EMPTY && !awaitsTime) {
             fetcher.begin(member);
         }
+    }
+
+    /// The clock of a new edge may have any date. With data, it would end lives too early.
+    private boolean lacksTime() {
+        return context.settings.isEdge() && context.time.machines().floor().isEmpty();
     }
 
     /// Handles the greeting of a peer: its name and progress.
@@ -142,8 +155,13 @@ final class JoinHandler {
                 || !context.lifecycle.isComplete()
                 || context.lifecycle.hasEnded()
                 || context.lifecycle.isExpelled()
-                || context.lifecycle.isLeaving()
-                || context.membership().contains(replica)) {
+                || context.lifecycle.isLeaving()) {
+            return;
+        }
+        if (role.isEdge()) {
+            context.send(replica.name(), context.time.machines().message());
+        }
+        if (context.membership().contains(replica)) {
             return;
         }
         if (context.membership().cutOff(brings).isPresent() || context.isCutOff(brings)) {

@@ -2,6 +2,8 @@ package io.minidote.engine;
 
 import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.PeerMessage.Phase;
+import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.MachineClocks;
 import io.minidote.engine.context.ReplicaContext;
@@ -38,7 +40,12 @@ final class TimeHandler {
     /// A member of an earlier release calls a time agreed that it has from a single peer. So only
     /// its clock counts.
     void received(ReplicaId from, PeerMessage.TimeOfDay theirs) {
-        if (context.membership().remains(from) && !context.membership().isEdge(from)) {
+        if (context.settings.isEdge() && context.lifecycle.phase() == Phase.EMPTY) {
+            // A new edge knows no members. Only a hub answers its request to join with the time.
+            if (context.joinDecision.roleOf(from.name()).equals(Optional.of(Role.HUB))) {
+                context.time.machines().heard(from, theirs);
+            }
+        } else if (context.membership().remains(from) && !context.membership().isEdge(from)) {
             context.time
                     .machines()
                     .heard(

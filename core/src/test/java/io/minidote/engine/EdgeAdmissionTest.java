@@ -96,6 +96,7 @@ class EdgeAdmissionTest extends EdgeScenario {
     @Test
     void fullClusterAdmitsNoFurtherEdge() {
         for (var i = members(a).members().size(); i < 100; i++) {
+            cluster.roles.put("e" + i, Role.edge(""));
             var ask = new PeerMessage.AskToJoin(VectorClock.EMPTY, Role.edge(""));
             a.step(
                     new Input.Received(

@@ -4,8 +4,11 @@ import static java.time.temporal.ChronoUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.minidote.base.Decoded;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.Role;
+import io.minidote.codec.PeerCodec;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
@@ -47,6 +50,34 @@ class EdgeTimeTest extends EdgeScenario {
         edges.forEach(this::assertRightTime);
         assertThat(a.replica.status().clocks().trouble()).isEmpty();
         assertThat(x.replica.status().clocks().troubleOf(x.id)).as("it stays ready").isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-30, 30})
+    void newEdgeHasTheTimeBeforeItServes(int days) {
+        cluster.roles.put("y", Role.edge(""));
+        cluster.wipe("y", cluster.machines.size() + 1);
+        var y = cluster.machine("y");
+        y.ahead = Duration.ofDays(days);
+        y.restart();
+        var usual = cluster.fate;
+        cluster.fate = message -> hasTimeForY(message) ? List.of() : usual.apply(message);
+        links.connect("y", "a");
+        links.introduce("y");
+        pass(7_000);
+        assertThat(y.replica.serves()).isFalse();
+
+        cluster.fate = usual;
+        pass(3_000);
+        assertThat(y.replica.serves()).isTrue();
+        assertRightTime(y);
+    }
+
+    private static boolean hasTimeForY(Cluster.Message message) {
+        return message.to().equals("y")
+                && PeerCodec.read(message.bytes()) instanceof Decoded.Value<Envelope>(var envelope)
+                && (envelope.message() instanceof PeerMessage.TimeOfDay
+                        || envelope.message() instanceof PeerMessage.Report);
     }
 
     @Test

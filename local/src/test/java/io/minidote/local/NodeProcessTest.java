@@ -30,6 +30,7 @@ class NodeProcessTest {
                         "-XX:OnOutOfMemoryError=",
                         "-XX:ActiveProcessorCount=",
                         "-XX:MaxRAM=",
+                        "-XX:MaxHeapSize=",
                         "-XX:TieredStopAtLevel=",
                         "-XX:MaxDirectMemorySize=",
                         "-XX:CompileCommand=",

@@ -7,6 +7,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Response;
 import io.minidote.replica.Status;
 import io.minidote.transaction.Transaction;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -87,7 +88,7 @@ final class HubsIgnoreEdges extends Checker {
 
     private void namesNoEdge(ReplicaId at, String obstacle) {
         check(
-                edges.stream().noneMatch(obstacle::contains),
+                Arrays.stream(obstacle.split("[^\\w-]+")).noneMatch(edges::contains),
                 "%s waits for an edge: %s",
                 at,
                 obstacle);
