@@ -55,7 +55,8 @@ final class RightTime extends Checker {
     @Override
     public void on(Event event) {
         misledEdges.on(event);
-        if (event instanceof Event.Appended(var at, var tagged) && tagged.first().replica().equals(at)) {
+        if (event instanceof Event.Appended(var at, var tagged)
+                && tagged.first().replica().equals(at)) {
             compareWithFloor(at, tagged.time().instant());
         }
         switch (event) {
