@@ -233,12 +233,13 @@ final class RemovalHandler {
             answerEdge(envelope.from(), remaining);
             return;
         }
+        context.stateFetcher.forgottenBy(envelope.from());
         var bothSides =
                 !membership.remains(envelope.from())
                         && remaining.stream().anyMatch(membership::isForgotten);
-        if (bothSides && remaining.stream().anyMatch(mine::contains)) {
+        if (bothSides && remaining.stream().anyMatch(mine::contains) && !context.settings.isEdge()) {
             // A member of both sides will tell one of them. This replica must not vouch for it
-            // meanwhile.
+            // meanwhile. An edge may never call that member, and so compares the sides itself.
             accusations.note(envelope.from(), FORGOTTEN);
             return;
         }

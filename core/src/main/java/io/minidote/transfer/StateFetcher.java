@@ -189,6 +189,11 @@ public final class StateFetcher {
                 .filter(donor -> context.reportedBy(donor).get(origin) > taken);
     }
 
+    /// A peer has forgotten this replica, and so sends nothing from its log.
+    public void forgottenBy(ReplicaId peer) {
+        lastDonor = lastDonor.filter(donor -> !donor.equals(peer));
+    }
+
     /// Begins to fetch the state of `donor`, unless another transfer is worth continuing.
     public void begin(ReplicaId donor) {
         var earlier = current;

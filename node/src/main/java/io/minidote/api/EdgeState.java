@@ -1,5 +1,6 @@
 package io.minidote.api;
 
+import io.minidote.base.NullCheck;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -10,4 +11,10 @@ import java.util.Optional;
 ///   link carries one every 30 s
 /// @param unsentUpdates the number of the edge's own updates that no hub has confirmed
 public record EdgeState(
-        Optional<String> uplink, Optional<Duration> sinceContact, long unsentUpdates) {}
+        Optional<String> uplink, Optional<Duration> sinceContact, long unsentUpdates) {
+
+    public EdgeState {
+        NullCheck.of(uplink, "uplink");
+        NullCheck.of(sinceContact, "sinceContact");
+    }
+}

@@ -24,7 +24,8 @@ final class MemoryCluster {
     /// Returns when all replicas serve. After a failure none stays open.
     static List<Minidote> open(List<String> hubs, List<String> edges, Configuration given) {
         if (hubs.isEmpty() && !edges.isEmpty()) {
-            throw new IllegalArgumentException("the edges %s need a hub".formatted(edges));
+            throw new IllegalArgumentException(
+                    "names is empty, but the edges %s need a hub".formatted(edges));
         }
         var all = addresses(Stream.concat(hubs.stream(), edges.stream()).toList());
         var nodes = all.subList(0, hubs.size());
@@ -66,7 +67,7 @@ final class MemoryCluster {
         if (!names.stream().allMatch(ReplicaId::isName)
                 || new HashSet<>(names).size() < names.size()) {
             throw new IllegalArgumentException(
-                    "names must differ, and have 1 to %d letters, digits, dots, dashes or underscores each: %s"
+                    "names must differ among hubs and edges, and have 1 to %d letters, digits, dots, dashes or underscores each: %s"
                             .formatted(ReplicaId.MAX_NAME_LENGTH, names));
         }
         var nodes = new ArrayList<PeerAddress>();

@@ -183,10 +183,10 @@ public final class Minidote extends Database implements AutoCloseable {
     ///
     /// @throws NotDone.Refused if this node is no edge
     public EdgeState edgeState() {
+        demandRunning();
         if (!node.configuration().isEdge()) {
             throw new NotDone.Refused("this node is a hub; an edge has node.role = edge");
         }
-        demandRunning();
         var status = node.status().orElseThrow(() -> NotDone.because(notServing()));
         var uplink = UplinkReport.of(status, node.view().clock());
         return new EdgeState(

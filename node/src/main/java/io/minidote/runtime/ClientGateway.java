@@ -47,6 +47,7 @@ public final class ClientGateway {
     public record Opening(long number, List<StoredIndex> indexes) {}
 
     private volatile CompletableFuture<Void> served = new CompletableFuture<>();
+    private volatile boolean hasServed;
 
     /// The head of the list of requests that wait for longer than a turn. A set would need the hash
     /// of each. Only the thread that takes a turn uses it.
@@ -155,7 +156,16 @@ public final class ClientGateway {
                     new Opening(opening.number() + 1, indexes.filter(it -> !it.isAlias()).toList());
         }
         serving = new Serving.Yes();
+        hasServed = true;
         served.complete(null);
+    }
+
+    /// Fails the waits for service. Later callers only learn whether the node has ever served.
+    void endWaits(Throwable cause) {
+        served.completeExceptionally(cause);
+        if (hasServed) {
+            served = CompletableFuture.completedFuture(null);
+        }
     }
 
     void shut(String progress) {

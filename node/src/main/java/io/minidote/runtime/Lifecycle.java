@@ -208,7 +208,7 @@ final class Lifecycle {
         }
         storage.stoppedCleanly();
         storage.close();
-        gateway.served().completeExceptionally(new CancellationException(STOPPED));
+        gateway.endWaits(new CancellationException(STOPPED));
         ended.complete(null);
     }
 
@@ -261,7 +261,7 @@ final class Lifecycle {
                 .then(() -> strong.group().close())
                 .then(() -> incarnation.log().close())
                 .then(storage::close)
-                .then(() -> gateway.served().completeExceptionally(cause()))
+                .then(() -> gateway.endWaits(cause()))
                 .then(() -> ended.completeExceptionally(cause()));
     }
 
