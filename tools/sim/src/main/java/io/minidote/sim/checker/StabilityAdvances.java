@@ -13,11 +13,11 @@ import java.util.Map;
 /// At the end of a visit, each present node must take for stable what every member had at its
 /// latest visit. That includes the leaving members.
 ///
-/// A replica is excused at its first visit if it lacks an update that another present node has. A
-/// report counts only after the updates in its clock. A new replica asks seldom for relayed reports
-/// until it has listened for its peers, so all recent ones may name the missing update. An update
-/// that it has not published counts as missing: a status in the step that delivers it has the
-/// stable events of the step before.
+/// A replica is excused at its first visit if it lacks an update that another present node has, or
+/// if it needs the relayed report of another visitor. A report counts only after the updates in its
+/// clock. A new replica asks seldom for relayed reports until it has listened for its peers, which
+/// can take the whole visit. An update that it has not published counts as missing: a status in the
+/// step that delivers it has the stable events of the step before.
 final class StabilityAdvances extends Checker {
 
     /// The events that each replica had at its latest visit.
@@ -52,6 +52,13 @@ final class StabilityAdvances extends Checker {
         return !had.containsKey(status.self())
                 && present.stream()
                         .filter(other -> !other.self().equals(status.self()))
-                        .anyMatch(other -> !status.persisted().covers(other.delivered()));
+                        .anyMatch(other ->
+                                !status.persisted().covers(other.delivered())
+                                        || !isLinked(status, other.self()));
+    }
+
+    private static boolean isLinked(Status status, ReplicaId other) {
+        return status.peers().stream()
+                .anyMatch(peer -> peer.replica().equals(other) && peer.connected());
     }
 }
