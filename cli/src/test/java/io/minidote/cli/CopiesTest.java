@@ -91,7 +91,7 @@ class CopiesTest {
                     .contains(
                             "each write waits for 2 nodes at 2 sites",
                             "the loss of site berlin would stop strong writes");
-            assertThat(metrics(ports.get(1))).contains("\nminidote_copies_reachable 1");
+            Peer.until(() -> metrics(ports.get(1)).contains("\nminidote_copies_reachable 1"));
 
             client.run("MINIDOTE.ADMIN cut b");
             Peer.until(() -> status(client).contains("WRITES ARE REFUSED: 1 of 2 required sites"));

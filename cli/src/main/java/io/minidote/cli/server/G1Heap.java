@@ -168,13 +168,16 @@ final class G1Heap implements HeapRoom.Resizable {
         }
     }
 
-    /// G1 applies its shares near the end of the marking, to the memory in use without eden. Young
-    /// collections change that memory meanwhile, so the shares follow it.
+    /// G1 applies its shares near the end of the marking, to the regions in use without eden. No
+    /// pool shows those regions, so the shares follow all memory in use meanwhile. That errs
+    /// towards a smaller heap, which the next look enlarges. A larger one could exceed
+    /// `memory.total`.
     @Override
     public synchronized void mark(long leastSize, long mostSize) throws InterruptedException {
         var marking = Thread.ofPlatform().daemon().name("minidote-mark").start(System::gc);
         do {
-            var used = content();
+            // The heap may grow between the two calls.
+            var used = Math.max(HeapRoom.LEAST_ROOM, size() - Runtime.getRuntime().freeMemory());
             keepFree(
                     freePercent(used, leastSize),
                     Math.max(LEAST_FREE_PERCENT, freePercent(used, mostSize)));
