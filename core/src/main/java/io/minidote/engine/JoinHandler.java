@@ -27,6 +27,9 @@ final class JoinHandler {
             "the cluster has %d members, and admits no further edge: forget one that is gone, or use another cluster"
                     .formatted(Membership.MOST_MEMBERS);
 
+    private static final String IS_COPY =
+            "this data has updates of the edge %s that the hub lacks: connect that edge first, or start this one with an empty data directory";
+
     private final ReplicaContext context;
     private final Writer writer;
     private final RemovalHandler removalHandler;
@@ -176,6 +179,13 @@ final class JoinHandler {
             context.send(replica.name(), new PeerMessage.Refused(IS_FULL));
             return;
         }
+        var stranger =
+                role.isEdge() ? edgeWithUnsent(replica, role, brings) : Optional.<ReplicaId>empty();
+        if (stranger.isPresent()) {
+            context.send(
+                    replica.name(), new PeerMessage.Refused(IS_COPY.formatted(stranger.get())));
+            return;
+        }
         var refusal =
                 context.removalDecision.keepsOut(
                         replica, brings, context.membership(), context.delivered());
@@ -188,6 +198,17 @@ final class JoinHandler {
                 && writer.issue(new Transaction.Joined(replica, brings, role)).isEmpty()) {
             upgradeHandler.joined(replica);
         }
+    }
+
+    /// An edge of another site whose updates a joining edge has from a copied disk, and this hub
+    /// lacks. The joiner would not pass them on, and the removal of that edge would not ask it.
+    private Optional<ReplicaId> edgeWithUnsent(ReplicaId joiner, Role role, VectorClock brings) {
+        var membership = context.membership();
+        return context.delivered().lacking(brings).replicas().stream()
+                .filter(membership::isEdge)
+                .filter(edge -> !edge.name().equals(joiner.name()))
+                .filter(edge -> !role.sharesSiteWith(membership.role(edge)))
+                .findFirst();
     }
 
     /// A node that has been a member may always return, because it may have unsent writes.

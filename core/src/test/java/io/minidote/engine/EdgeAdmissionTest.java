@@ -94,6 +94,23 @@ class EdgeAdmissionTest extends EdgeScenario {
     }
 
     @Test
+    void copyOfAnEdgeWaitsUntilTheHubHasItsUpdates() {
+        goOffline(x);
+        x.update(increment(1));
+        cluster.roles.put("copy", Role.edge(""));
+        var copy = new ReplicaId("copy", 1);
+        var ask = new PeerMessage.AskToJoin(x.view.clock(), Role.edge(""));
+        var request = new Input.Received(new Envelope(copy, members(a).cluster(), ask));
+        a.step(request);
+        assertThat(members(a).contains(copy)).isFalse();
+
+        links.connect("x", "a");
+        pass(3_000);
+        a.step(request);
+        assertThat(members(a).contains(copy)).isTrue();
+    }
+
+    @Test
     void fullClusterAdmitsNoFurtherEdge() {
         for (var i = members(a).members().size(); i < 100; i++) {
             cluster.roles.put("e" + i, Role.edge(""));

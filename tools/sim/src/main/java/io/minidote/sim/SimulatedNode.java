@@ -337,6 +337,11 @@ final class SimulatedNode {
         run.tell(new Event.FoundDamaged(self, corrupt.path(), corrupt.offset()));
     }
 
+    /// A real node serves no reads meanwhile.
+    boolean isReissuing() {
+        return isReissuing;
+    }
+
     Release release() {
         return release;
     }
