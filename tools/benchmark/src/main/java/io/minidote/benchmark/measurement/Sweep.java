@@ -89,7 +89,7 @@ public record Sweep(String name, int servers) implements Measurement {
     private void rehearse(Workbench bench, Started ours, Size size) throws IOException {
         var count = SweepGroup.all().stream().mapToInt(each -> chosen(bench, each).size()).sum();
         for (var commands : SweepGroup.all()) {
-            fill(ours.ports(), commands, List.of(size));
+            fill(List.of(ours.port()), commands, List.of(size));
             for (var row : chosen(bench, commands)) {
                 try (var probe = new Probe(ours)) {
                     for (var expires : List.of(false, true)) {
