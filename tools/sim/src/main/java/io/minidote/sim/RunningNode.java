@@ -191,13 +191,14 @@ final class RunningNode {
 
     /// Without [Sites], the nodes alternate between two sites. Each start draws a rule.
     private void requireCopies() {
+        var mostSites = settings.isEdge() ? 1 : 2; // an edge refuses write.sites
         var rule =
                 new CopyRule(
                         run.has(Feature.SITES)
                                 ? run.sites.of(node.name())
                                 : "site" + (node.name().hashCode() & 1),
                         chance.pick(List.of(1, 2, 2, 3)),
-                        chance.pick(List.of(1, 1, 2)),
+                        Math.min(chance.pick(List.of(1, 1, 2)), mostSites),
                         Duration.ofMillis(300));
         require(rule);
     }
