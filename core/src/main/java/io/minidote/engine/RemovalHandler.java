@@ -237,7 +237,9 @@ final class RemovalHandler {
         var bothSides =
                 !membership.remains(envelope.from())
                         && remaining.stream().anyMatch(membership::isForgotten);
-        if (bothSides && remaining.stream().anyMatch(mine::contains) && !context.settings.isEdge()) {
+        if (bothSides
+                && remaining.stream().anyMatch(mine::contains)
+                && !context.settings.isEdge()) {
             // A member of both sides will tell one of them. This replica must not vouch for it
             // meanwhile. An edge may never call that member, and so compares the sides itself.
             accusations.note(envelope.from(), FORGOTTEN);
