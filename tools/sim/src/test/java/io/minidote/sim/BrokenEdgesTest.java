@@ -4,8 +4,12 @@ import static io.minidote.sim.BrokenReplicas.checker;
 import static io.minidote.sim.DrawnFeaturesTest.with;
 
 import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.ReportState;
 import io.minidote.broadcast.Role;
+import io.minidote.clock.HybridTime;
+import io.minidote.clock.VectorClock;
 import io.minidote.replica.Action;
 import io.minidote.replica.EdgeSettings;
 import io.minidote.replica.Input;
@@ -13,6 +17,9 @@ import io.minidote.replica.Settings;
 import io.minidote.sim.BrokenReplicas.Broken;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,23 +105,48 @@ class BrokenEdgesTest {
     void edgeThatSendsBeforeItsSyncIsNoticed() {
         checker("one dot, one payload")
                 .in(with(Feature.EDGES))
-                .notices((self, settings, saved) ->
-                        new Broken(Subject.real(self, settings, saved)) {
-                            @Override
-                            List<Action> actions(List<Action> actions) {
-                                var all = new ArrayList<>(actions);
-                                for (var action : actions) {
-                                    if (settings.isEdge()
-                                            && action instanceof Action.Append(var frame)
-                                            && frame.first().replica().equals(self)) {
-                                        var early =
-                                                new PeerMessage.Updates(
-                                                        self, List.of(frame), false);
-                                        all.add(new Action.Send("a", new Envelope(self, 0, early)));
-                                    }
-                                }
-                                return all;
+                .notices(
+                        edgesSendBeforeTheSync(frame ->
+                                new PeerMessage.Updates(
+                                        frame.first().replica(), List.of(frame), false)));
+    }
+
+    @Test
+    void edgeThatReportsBeforeItsSyncIsNoticed() {
+        checker("one dot, one payload")
+                .in(with(Feature.EDGES))
+                .notices(edgesSendBeforeTheSync(BrokenEdgesTest::reportOf));
+    }
+
+    private static PeerMessage reportOf(Frame frame) {
+        var clock = VectorClock.EMPTY.with(frame.first().replica(), frame.last());
+        var state = new ReportState(clock, VectorClock.EMPTY, new TreeSet<>(), Optional.empty());
+        return new PeerMessage.Report(
+                1,
+                0,
+                0,
+                HybridTime.ZERO,
+                Optional.empty(),
+                Optional.empty(),
+                state.changesSince(ReportState.EMPTY));
+    }
+
+    private static Subject.Maker edgesSendBeforeTheSync(Function<Frame, PeerMessage> message) {
+        return (self, settings, saved) ->
+                new Broken(Subject.real(self, settings, saved)) {
+                    @Override
+                    List<Action> actions(List<Action> actions) {
+                        var all = new ArrayList<>(actions);
+                        for (var action : actions) {
+                            if (settings.isEdge()
+                                    && action instanceof Action.Append(var frame)
+                                    && frame.first().replica().equals(self)) {
+                                var early = new Envelope(self, 0, message.apply(frame));
+                                all.add(new Action.Send("a", early));
                             }
-                        });
+                        }
+                        return all;
+                    }
+                };
     }
 }

@@ -1,7 +1,9 @@
 package io.minidote.sim.checker;
 
+import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.PeerMessage;
+import io.minidote.broadcast.ReportState;
 import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import java.util.HashMap;
@@ -17,12 +19,17 @@ import java.util.Set;
 /// an own event before that is synced.
 final class OneDotOnePayload extends Checker {
 
+    /// A report of an edge on which its later reports can be based.
+    private record Greeting(ReplicaId edge, int number) {}
+
     private final Map<Dot, Frame> frames = new HashMap<>();
 
     private final Set<String> edges = new HashSet<>();
 
     /// The number of own events that each edge has synced.
     private final Map<ReplicaId, Long> synced = new HashMap<>();
+
+    private final Map<Greeting, ReportState> greetings = new HashMap<>();
 
     OneDotOnePayload() {
         super("one dot, one payload");
@@ -59,6 +66,7 @@ final class OneDotOnePayload extends Checker {
                     case PeerMessage.Brief brief -> last(edge, brief.frames());
                     case PeerMessage.Hello hello -> hello.clock().get(edge);
                     case PeerMessage.Delivered report -> report.clock().get(edge);
+                    case PeerMessage.Report report -> read(edge, report).clock().get(edge);
                     case PeerMessage.Contacts contacts -> contacts.clock().get(edge);
                     default -> 0;
                 };
@@ -68,6 +76,18 @@ final class OneDotOnePayload extends Checker {
                 edge,
                 synced.getOrDefault(edge, 0L),
                 message);
+    }
+
+    private ReportState read(ReplicaId edge, PeerMessage.Report report) {
+        var base = greetings.getOrDefault(new Greeting(edge, report.base()), ReportState.EMPTY);
+        if (!(base.with(report.changes()) instanceof Decoded.Value<ReportState>(var state))) {
+            require(false, "the edge %s sends a report that can't be read: %s", edge, report);
+            return base;
+        }
+        if (report.greeting().isPresent()) {
+            greetings.put(new Greeting(edge, report.number()), state);
+        }
+        return state;
     }
 
     private static long last(ReplicaId origin, List<Frame> frames) {
