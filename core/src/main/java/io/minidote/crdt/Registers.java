@@ -16,6 +16,7 @@ import io.minidote.crdt.registers.AddedClaims;
 import io.minidote.crdt.registers.Estimate;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 
 /// The registers of a HyperLogLog, which estimate the number of different elements (Flajolet, Fusy,
@@ -153,8 +154,8 @@ public final class Registers implements Weighed {
         }
 
         @Override
-        public boolean covers(AddedClaims others) {
-            return others instanceof Added(var lower) && registers.covers(lower);
+        public AddedClaims above(AddedClaims others) {
+            return others instanceof Added(var lower) ? new Added(registers.above(lower)) : this;
         }
 
         @Override
@@ -291,11 +292,28 @@ public final class Registers implements Weighed {
 
     /// Only the registers with a higher rank than in `others`.
     Registers above(Registers others) {
-        return others.isEmpty()
-                ? this
-                : ofSorted(
-                        claims().filter(claim -> others.rankOf(register(claim)) < rank(claim))
-                                .toArray());
+        if (others.isEmpty()) {
+            return this;
+        }
+        var higher = IntStream.builder();
+        if (hasRanks() && others.hasRanks()) {
+            for (var number = 0; number < pages.length; number++) {
+                addHigher(number, others.pages[number], higher);
+            }
+        } else {
+            claims().filter(claim -> others.rankOf(register(claim)) < rank(claim)).forEach(higher);
+        }
+        return ofSorted(higher.build().toArray());
+    }
+
+    /// Passes the claims of a page that are higher than the ranks in `other` to `higher`.
+    private void addHigher(int number, byte[] other, IntConsumer higher) {
+        var page = pages[number];
+        for (var i = Arrays.mismatch(page, other); i >= 0 && i < PAGE; i++) {
+            if (page[i] > other[i]) {
+                higher.accept(claim(number * PAGE + i, page[i]));
+            }
+        }
     }
 
     /// The estimated number of different elements: see [Estimate].

@@ -224,6 +224,21 @@ class HyperLogLogTest extends CrdtContract<HyperLogLog, Operation, Effect> {
     }
 
     @Test
+    void mergesThatDifferInFewRegistersTakeLittleMemory() {
+        var common = Registers.of(elements(0, 20_000));
+        var all = common;
+        var state = HyperLogLog.EMPTY;
+        for (var i = 1; i <= 200; i++) {
+            var source = common.with(Registers.of(elements(20_000 + 8 * i, 20_008 + 8 * i)));
+            all = all.with(source);
+            state = with(state, i, new Operation.Merge(source));
+            assertThat(state.open().weight()).isLessThan(common.weight() + 500L * i);
+        }
+        assertThat(state.registers()).isEqualTo(all);
+        assertThat(state.packed().closed()).isEqualTo(Registers.NONE);
+    }
+
+    @Test
     void knownElementsAreCovered() {
         var state = with(HyperLogLog.EMPTY, 1, new Operation.Add(elements(0, 100)));
         assertThat(state.covers(Registers.of(elements(50, 60)))).isTrue();

@@ -61,17 +61,20 @@ final class AddLog implements Weighed {
         weight = before == null ? 0 : before.weight + own + (many == null ? 0 : many.weight());
     }
 
-    /// The latest add leaves the log if it has many claims, and the new one replaces all of them.
-    /// So repeated merges of a growing HyperLogLog take the memory of one.
     AddLog with(AddedClaims added, Stamp stamp) {
-        if (added.size() < FULL) {
-            return with(added.toArray(), null, stamp);
+        return added.size() < FULL
+                ? with(added.toArray(), null, stamp)
+                : withoutReplaced(added, stamp).with(NO_CLAIMS, added, stamp);
+    }
+
+    /// If the latest add has many claims, it loses those that the new add replaces. So repeated
+    /// merges of similar registers take little more memory than one.
+    private AddLog withoutReplaced(AddedClaims added, Stamp stamp) {
+        if (many == null || before == null || !stamp.saw(dot(0, COUNTER))) {
+            return this;
         }
-        var rest =
-                many != null && before != null && stamp.saw(dot(0, COUNTER)) && added.covers(many)
-                        ? before
-                        : this;
-        return rest.with(NO_CLAIMS, added, stamp);
+        var left = many.above(added);
+        return left.size() == 0 ? before : new AddLog(replicas, page, left, before);
     }
 
     private AddLog with(int[] claims, @Nullable AddedClaims apart, Stamp stamp) {

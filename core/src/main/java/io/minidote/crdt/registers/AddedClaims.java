@@ -10,6 +10,6 @@ public interface AddedClaims extends Weighed {
     /// In ascending order. The array must not be changed.
     int[] toArray();
 
-    /// Whether no claim of `others` is higher than the one for its register here.
-    boolean covers(AddedClaims others);
+    /// Only the claims that are higher than the claim of `others` for the same register.
+    AddedClaims above(AddedClaims others);
 }

@@ -17,7 +17,7 @@ class AddLogTest {
 
     private record Add(List<Integer> claims, Stamp stamp) {}
 
-    /// Covers nothing, so that no add leaves the log for a later one.
+    /// Keeps its claims, whichever adds follow.
     @SuppressWarnings("ArrayRecordComponent")
     private record Listed(int[] toArray) implements AddedClaims {
         @Override
@@ -26,8 +26,8 @@ class AddLogTest {
         }
 
         @Override
-        public boolean covers(AddedClaims others) {
-            return false;
+        public AddedClaims above(AddedClaims others) {
+            return this;
         }
 
         @Override
