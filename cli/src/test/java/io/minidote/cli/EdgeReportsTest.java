@@ -83,6 +83,24 @@ class EdgeReportsTest {
         }
     }
 
+    @Test
+    void anEdgeIsOnlineAsSoonAsAHubConfirmsItsWrite() throws Exception {
+        var port = FreePorts.find(1).getFirst();
+        var hubs = "a@127.0.0.1:" + port;
+        try (var _ = start("a", Map.of("peer.port", "" + port));
+                var nodeE = start("shop", Map.of("node.role", "edge", "nodes", hubs));
+                var edge = Peer.at(nodeE.port());
+                var info = nodeE.connect()) {
+            for (var round = 0; round < 5; round++) {
+                edge.run("MINIDOTE.ADMIN cut a;INCR sales");
+                Peer.until(() -> replication(info).is("online", "false"));
+                edge.run("MINIDOTE.ADMIN heal all --timeout 0s");
+                assertThat(edge.run("WAIT 1 30000").number()).isOne();
+                assertThat(replication(info).find("uplink")).hasValue("a");
+            }
+        }
+    }
+
     private NodeInTest start(String name, Map<String, String> settings) throws IOException {
         httpPorts.put(name, FreePorts.find(1).getFirst());
         var all = new TreeMap<>(settings);

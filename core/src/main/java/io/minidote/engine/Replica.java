@@ -557,6 +557,11 @@ public final class Replica {
         return context.antiEntropy().tailBytes();
     }
 
+    /// The hub that this edge is connected to. It is empty at a hub.
+    public Optional<ReplicaId> uplink() {
+        return context.uplink();
+    }
+
     /// Whether a client waits for reports of peers.
     public boolean awaitsReports() {
         return acknowledgements.waiting() > 0 || !context.copies.awaited().isEmpty();

@@ -2,6 +2,7 @@ package io.minidote.runtime;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
+import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReplicaAccess.Serving;
@@ -80,8 +81,14 @@ public final class StatusReader {
         inputs.add(new Input.Inspect(id));
     }
 
-    /// Takes a status with other members at once, because tools decide by the members in `INFO`.
-    void membersChanged(Status seen) {
+    /// The uplink in the latest status.
+    Optional<ReplicaId> uplink() {
+        return status.flatMap(seen -> seen.edges().uplink());
+    }
+
+    /// Takes a status with other members or another uplink, because programs decide by these values
+    /// in `INFO`.
+    void takeAtOnce(Status seen) {
         status = Optional.of(seen);
         nextInspect = Instant.EPOCH;
     }

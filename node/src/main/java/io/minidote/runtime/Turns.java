@@ -205,7 +205,7 @@ final class Turns {
         takeOrContain(room, node.mailbox.take(MOST_INPUTS, Math.min(room / 4, bytes)));
         reloadIfEnded();
         if (merging.isPresent()) { // only here no caller holds any of the data
-            statusReader.membersChanged(node.incarnation().replica().status());
+            statusReader.takeAtOnce(node.incarnation().replica().status());
             var result = merging.get().run();
             if (result instanceof Input.NotMerged failed
                     && failed.cause() == Input.FetchFailed.Cause.DISK_FULL) {
@@ -293,6 +293,7 @@ final class Turns {
         var stepped = System.nanoTime();
         backlogged = node.mailbox.backlogged();
         limit.endMail();
+        followUplink();
         perform(actions, limit);
         wasInterrupted = limit.hasInterrupted() || node.incarnation().replica().hasExpiryBacklog();
         if (wasInterrupted) {
@@ -315,6 +316,14 @@ final class Turns {
             startOver();
         } else if (merging.isEmpty()) {
             node.writer.noteStability();
+        }
+    }
+
+    /// An edge must not report that it is offline after a reply that its uplink has caused.
+    private void followUplink() {
+        var replica = node.incarnation().replica();
+        if (!replica.uplink().equals(statusReader.uplink())) {
+            statusReader.takeAtOnce(replica.status());
         }
     }
 
@@ -559,7 +568,7 @@ final class Turns {
             return;
         }
         if (newest.membership() != node.gateway.view().membership()) {
-            statusReader.membersChanged(node.incarnation().replica().status());
+            statusReader.takeAtOnce(node.incarnation().replica().status());
             node.failover.membersChanged(
                     newest.membership().countedBy(node.storage.replica()).size() > 1);
         }
