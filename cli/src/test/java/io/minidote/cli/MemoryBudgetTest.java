@@ -273,6 +273,13 @@ class MemoryBudgetTest extends BudgetScenario {
                 reply = client.call(words);
             }
             assertThat(reply).matches(it -> it.failsWith("OOM"));
+            try (var info = connect()) {
+                await().atMost(Duration.ofSeconds(10))
+                        .untilAsserted(() ->
+                                assertThat(mebibytes(info, "used"))
+                                        .as(() -> info.info("memory"))
+                                        .isGreaterThan(120));
+            }
             assertThat(client.call("HSCAN", "h", "0", "COUNT", "2000").orFail().many()).hasSize(2);
             assertThat(progressOfASlowBackup())
                     .isSorted()
@@ -284,28 +291,37 @@ class MemoryBudgetTest extends BudgetScenario {
     }
 
     /// Returns the reported percentages. The reader of the backup pauses twice until a report is
-    /// due.
+    /// due: after a sixth and after two thirds of the compressed bytes.
     private List<Integer> progressOfASlowBackup() throws Exception {
+        var whole = folder.resolve("whole");
+        var _ = backUp(whole.toString());
+        var bytes = Files.size(whole);
         var pipe = folder.resolve("pipe").toString();
         Child.of("mkfifo", pipe).run();
         var reader =
                 Child.of(
                                 "sh",
                                 "-c",
-                                "{ head -c 20000000; sleep 2; head -c 60000000; sleep 2; cat; } <pipe")
+                                "{ head -c %d; sleep 2; head -c %d; sleep 2; cat; } <pipe"
+                                        .formatted(bytes / 6, bytes / 2))
                         .in(folder)
                         .start(folder.resolve("backup"));
         try {
-            var said = Said.by("backup", "--at", "" + node.place().redisPort(), pipe);
-            assertThat(said.exitCode()).as(said.err()).isZero();
             return Pattern.compile("saved \\d+ of \\d+ MiB \\((\\d+) %")
-                    .matcher(said.err())
+                    .matcher(backUp(pipe))
                     .results()
                     .map(found -> Integer.valueOf(found.group(1)))
                     .toList();
         } finally {
             reader.destroy();
         }
+    }
+
+    /// Returns the reports of the progress.
+    private String backUp(String file) {
+        var said = Said.by("backup", "--at", "" + node.place().redisPort(), file);
+        assertThat(said.exitCode()).as(said.err()).isZero();
+        return said.err();
     }
 
     @Test
