@@ -13,8 +13,9 @@ import java.util.TreeMap;
 ///
 /// The replica's own clock may have been wrong, too. Starts and jumps divide its readings into
 /// _periods_, and the newest one counts as right. A right period continues the earlier one that
-/// ends nearest to its beginning, or one whose jump it takes back. The periods between the two were
-/// wrong, and so was one that began later: they are moved so that they end at that beginning.
+/// ends nearest to its beginning, or one whose jump it takes back. The periods between the two must
+/// fit into that gap. They were wrong, and so was one that began later: they are moved so that they
+/// end at that beginning.
 public final class LogTimes {
 
     /// For a log without marks.
@@ -120,7 +121,8 @@ public final class LogTimes {
         var nearest = right - 1;
         var least = Long.MAX_VALUE;
         // A restart adds its downtime. Only a step back can't be a downtime itself.
-        var tolerance = Math.max(SAME_MILLIS, (periods.get(right - 1).end - begin) / 10);
+        var latestEnd = periods.get(right - 1).end;
+        var tolerance = Math.max(SAME_MILLIS, (latestEnd - begin) / 10);
         var between = 0L;
         for (var i = right - 1; i >= 0 && (i >= right - CANDIDATES || least > NEAR_MILLIS); i--) {
             var period = periods.get(i);
@@ -129,8 +131,13 @@ public final class LogTimes {
             if (unexplained <= tolerance) {
                 distance = Math.min(distance, unexplained);
             }
+            // The periods after it must fit into the gap. So many that they exceed the candidates
+            // count as one crash loop, with its downtimes.
+            var span = i < right - CANDIDATES ? latestEnd - periods.get(i + 1).begin : 0;
+            var room = begin - period.end + Math.max(NEAR_MILLIS, tolerance);
+            var fits = i == right - 1 || Math.max(between, span) <= room;
             between += period.end - period.begin;
-            if (distance < least) {
+            if (fits && distance < least) {
                 nearest = i;
                 least = distance;
             }

@@ -73,6 +73,34 @@ class LogTimesTest {
         assertThat(shown()).startsWith(5L).endsWith(205L).isSorted();
     }
 
+    /// A till runs for twelve hours a day, and one early start had a later date.
+    @ParameterizedTest
+    @ValueSource(ints = {2, 5, 16, 30})
+    void dailyStartsStayRightWhenTheDateOfAWrongOneComes(int daysAhead) {
+        period(0, 5, 12 * HOUR);
+        var wrong = daysAhead * DAY + 2 * HOUR;
+        period(wrong, wrong, wrong + HOUR);
+        for (var day = 1; day <= 35; day++) {
+            period(day * DAY, day * DAY + 5, day * DAY + 12 * HOUR);
+        }
+        assertThat(shown().subList(2, 37)).isEqualTo(stampsFrom(2));
+    }
+
+    @Test
+    void manyShortStartsStayRightWhenTheDateOfAWrongOneComes() {
+        period(0, 5, 10);
+        period(2 * DAY, 2 * DAY, 2 * DAY + 10);
+        for (var start = 2 * HOUR; start <= 34 * HOUR; start += 2 * HOUR) {
+            period(start, start + 5, start + 10);
+        }
+        period(2 * DAY + HOUR, 2 * DAY + HOUR, 2 * DAY + HOUR + 10);
+        assertThat(shown().subList(2, stamps.size())).isEqualTo(stampsFrom(2));
+    }
+
+    private List<Long> stampsFrom(int frame) {
+        return stamps.stream().skip(frame).map(stamp -> stamp - NOON).toList();
+    }
+
     @Test
     void firstPeriodMayHaveBeenAhead() {
         period(DAY, DAY + 5, DAY + 10);
