@@ -27,8 +27,8 @@ final class JoinHandler {
             "the cluster has %d members, and admits no further edge: forget one that is gone, or use another cluster"
                     .formatted(Membership.MOST_MEMBERS);
 
-    private static final String IS_COPY =
-            "this data has updates of the edge %s that the hub lacks: connect that edge first, or start this one with an empty data directory";
+    private static final String LACKS_UPDATES =
+            "the hub admits this node when it has the updates of the edge %s that are in this node's data: keep the data directory, and connect that edge if it still runs";
 
     private final ReplicaContext context;
     private final Writer writer;
@@ -183,7 +183,8 @@ final class JoinHandler {
                 role.isEdge() ? edgeWithUnsent(replica, role, brings) : Optional.<ReplicaId>empty();
         if (stranger.isPresent()) {
             context.send(
-                    replica.name(), new PeerMessage.Refused(IS_COPY.formatted(stranger.get())));
+                    replica.name(),
+                    new PeerMessage.Refused(LACKS_UPDATES.formatted(stranger.get())));
             return;
         }
         var refusal =
@@ -200,8 +201,9 @@ final class JoinHandler {
         }
     }
 
-    /// An edge of another site whose updates a joining edge has from a copied disk, and this hub
-    /// lacks. The joiner would not pass them on, and the removal of that edge would not ask it.
+    /// An edge of another site whose updates this hub lacks, and a joining edge has from a copied
+    /// disk or from its earlier site. The joiner would not pass them on, and the removal of that
+    /// edge would not ask it.
     private Optional<ReplicaId> edgeWithUnsent(ReplicaId joiner, Role role, VectorClock brings) {
         var membership = context.membership();
         return context.delivered().lacking(brings).replicas().stream()
