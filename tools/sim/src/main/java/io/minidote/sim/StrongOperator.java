@@ -44,7 +44,10 @@ final class StrongOperator {
 
     private int rounds;
 
-    /// The members' updates that all nodes together had at the latest round.
+    /// The updates that any node had at the first round.
+    private VectorClock backlog = VectorClock.EMPTY;
+
+    /// The members' updates among them that all nodes together had at the latest round.
     private long delivered;
 
     StrongOperator(Run run, Nodes nodes, Chance chance, Workload workload) {
@@ -191,13 +194,17 @@ final class StrongOperator {
                 .allMatch(node -> answered.contains(node.self()) || node.lacksDiskForState());
     }
 
-    /// Whether a node has delivered updates of members since the latest round. The clients have
-    /// stopped, so these are a backlog, for which the begin of a group and its calls wait.
+    /// Whether a node has delivered members' updates of the backlog since the latest round. The
+    /// begin of a group and its calls wait for those.
     private boolean catchesUp(Set<ReplicaId> members) {
+        var clocks = nodes.stream().map(node -> node.published().clock()).toList();
+        if (backlog.isEmpty()) {
+            backlog = clocks.stream().reduce(VectorClock.EMPTY, VectorClock::join);
+        }
         var before = delivered;
         delivered =
-                nodes.stream()
-                        .map(node -> node.published().clock())
+                clocks.stream()
+                        .map(clock -> VectorClock.meet(List.of(clock, backlog)))
                         .flatMapToLong(clock -> members.stream().mapToLong(clock::get))
                         .sum();
         return delivered > before;

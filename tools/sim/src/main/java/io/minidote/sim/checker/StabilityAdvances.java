@@ -54,7 +54,15 @@ final class StabilityAdvances extends Checker {
                         .filter(other -> !other.self().equals(status.self()))
                         .anyMatch(other ->
                                 !status.persisted().covers(other.delivered())
-                                        || !isLinked(status, other.self()));
+                                        || awaitsRelayedReport(status, other.self()));
+    }
+
+    /// An edge needs no reports of other visitors, because it takes the stable clock of its uplink.
+    private static boolean awaitsRelayedReport(Status status, ReplicaId other) {
+        return !status.membership().isEdge(status.self())
+                && !isLinked(status, other)
+                && status.members().stream()
+                        .anyMatch(member -> member.replica().equals(other) && member.behind() > 0);
     }
 
     private static boolean isLinked(Status status, ReplicaId other) {
