@@ -198,6 +198,21 @@ class OutvotedClocksTest {
         haveTheRightTime("c");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, -3, 3, -40, 40})
+    void clocksThatWereSetAheadStopCountingAfterASmallStepOfTheOwnClock(int seconds) {
+        pass(3);
+        cluster.machine("a").ahead = DAY;
+        cluster.machine("b").ahead = DAY;
+        pass(3);
+        var step = Duration.ofSeconds(seconds);
+        cluster.machine("c").ahead = step;
+        cluster.isolate("c");
+        pass(9);
+        assertThat(Duration.between(cluster.now, cluster.machine("c").replica.timeOfDay()))
+                .isBetween(step.minusSeconds(1), step.plusSeconds(1));
+    }
+
     @Test
     void twoWrongClocksOfFiveStayOutvotedWhenTheyAreCutOffTogether() {
         cluster = Cluster.running("a", "b", "c", "d", "e");

@@ -93,14 +93,16 @@ final class PeerClock {
     /// Notices that no report has come since this time.
     ///
     /// A silent clock keeps its estimate, unless it had agreed with this machine's clock and was
-    /// then set ahead. That setting stops counting, because it may have been corrected.
+    /// then set ahead. That setting stops counting, because it may have been corrected. This
+    /// machine's clock must have stayed within `clock.max-drift` since they agreed.
     void checkSilence(Instant since, Duration own) {
         if (isSilent || !heardAt.isBefore(since)) {
             return;
         }
         isSilent = true;
         if (sharedAt != null
-                && !isFar(sharedAt.minus(own))
+                && sharedAt.minus(own).abs().compareTo(maxDrift) <= 0
+                && ahead.minus(sharedAt).compareTo(maxDrift) > 0
                 && ahead.minus(own).compareTo(maxDrift) > 0) {
             ahead = own;
             agreed = Optional.empty();
