@@ -167,7 +167,8 @@ final class MergeHandler {
         if (taken.get(origin) + 1 >= pruned.wholeFrom() || origin.equals(context.self)) {
             return;
         }
-        var donor = context.stateFetcher.donorWithLog(peer, origin, taken.get(origin));
+        context.stateFetcher.logIsUseless(peer);
+        var donor = context.stateFetcher.donorWithLog(origin, taken.get(origin));
         if (donor.isPresent()) {
             context.antiEntropy().puller().pullNow(donor.get(), origin, taken);
         } else if (mayFetch(peer)) {

@@ -180,17 +180,18 @@ public final class StateFetcher {
 
     // --- the beginning
 
-    /// The last donor, if it can send the updates of `origin` that `peer` has pruned: it keeps more
-    /// of its log than other members.
-    public Optional<ReplicaId> donorWithLog(ReplicaId peer, ReplicaId origin, long taken) {
+    /// The last donor, if it can send the updates of `origin` that another peer has pruned: it
+    /// keeps more of its log than other members.
+    public Optional<ReplicaId> donorWithLog(ReplicaId origin, long taken) {
         return lastDonor
                 .filter(_ -> now.isBefore(logKeptUntil))
-                .filter(donor -> !donor.equals(peer) && transit.isHeard(donor.name()))
+                .filter(donor -> transit.isHeard(donor.name()))
                 .filter(donor -> context.reportedBy(donor).get(origin) > taken);
     }
 
-    /// A peer has forgotten this replica, and so sends nothing from its log.
-    public void forgottenBy(ReplicaId peer) {
+    /// A peer can't send the missing updates from its log: it has pruned them, or has forgotten
+    /// this replica.
+    public void logIsUseless(ReplicaId peer) {
         lastDonor = lastDonor.filter(donor -> !donor.equals(peer));
     }
 
