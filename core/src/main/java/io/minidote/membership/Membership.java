@@ -397,11 +397,13 @@ public record Membership(
 
     /// Whether the cut of `leaver` does not wait for `member`, an edge of another site. Such an
     /// edge has the events of a leaving edge only from hubs, so it has no more than they report.
-    /// That does not hold while a hub is leaving: it may never report.
+    /// That does not hold while a hub is leaving: it may never report. Nor does it hold for a
+    /// successor of the same name, which may have the disk of the leaver.
     private boolean isDistant(ReplicaId member, ReplicaId leaver) {
         return isEdge(leaver)
                 && isEdge(member)
                 && !shareSite(member, leaver)
+                && !member.name().equals(leaver.name())
                 && leaving.keySet().stream().allMatch(this::isEdge);
     }
 
