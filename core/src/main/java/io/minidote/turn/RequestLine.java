@@ -225,10 +225,10 @@ public final class RequestLine {
             var client = client(mail);
             if (mail instanceof Mail.Event) {
                 givingUp.add(client);
-                passing.forEach(ahead::addFirst);
-                passing.clear();
             }
             if (givingUp.contains(client)) {
+                passing.forEach(ahead::addFirst);
+                passing.clear();
                 ahead.addFirst(mail);
             } else if (shortOnesPass && queued.getOrDefault(client, 0) <= FEW) {
                 passing.add(mail);

@@ -90,6 +90,21 @@ class TurnLimitTest {
     }
 
     @Test
+    void shortRequestsKeepTheirOrderWhenAClientGivesUp() {
+        for (var i = 0; i < 7; i++) {
+            offer("pipeline", 1);
+        }
+        var first = offer("a", 1);
+        var second = offer("b", 1);
+        mailbox.put(1, new Input.GiveUp(first.id()));
+        var handled = new ArrayList<Input>();
+        for (var i = 0; i < 10; i++) {
+            handled.addAll(turn());
+        }
+        assertThat(handled).containsSubsequence(first, second);
+    }
+
+    @Test
     void peersAndClientsHaveTheirOwnTime() {
         var first = offer("a", 1);
         var second = offer("a", 1);
