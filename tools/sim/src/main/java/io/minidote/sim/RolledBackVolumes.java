@@ -13,7 +13,7 @@ import java.util.TreeSet;
 /// only the check of its identity keeps it from using its dots again.
 ///
 /// The check is promised to work if the node reaches a member that has its later updates. So all
-/// members have one of these, and the check outlasts each cut.
+/// members have one of these, the snapshot names another hub, and the check outlasts each cut.
 ///
 /// A node that has only received since the snapshot is rolled back too, once all members have
 /// stable events that the snapshot lacks. It starts cut off, with an ordinary check, and serves.
@@ -41,6 +41,9 @@ final class RolledBackVolumes {
 
     /// A replica waits for its reported events only if its data has the format level for that.
     private int levelOfSnapshot;
+
+    /// A start waits only for the other hubs that its data names.
+    private boolean namesOtherHub;
 
     RolledBackVolumes(
             Run run, Nodes nodes, Network network, Operator operator, List<Session> sessions) {
@@ -97,6 +100,9 @@ final class RolledBackVolumes {
             var copy = node.disk().copy(chance.seed());
             var saved = node.durable();
             levelOfSnapshot = node.published().level();
+            namesOtherHub =
+                    node.published().membership().hubs().stream()
+                            .anyMatch(hub -> !hub.equals(replica));
             later(() -> rollBack(node, replica, copy, saved));
         } else {
             later(this::takeSnapshot);
@@ -115,7 +121,9 @@ final class RolledBackVolumes {
                         && operator.mayLose(node)
                         && nodes.stream().allMatch(this::isOrdinaryMember);
         var downFor = run.has(Feature.UNRELIABLE_LINKS) ? LATEST_MESSAGE_MICROS : 50_000;
-        if (mayRollBack
+        if (mayRollBack && !namesOtherHub) {
+            later(this::takeSnapshot);
+        } else if (mayRollBack
                 && nodes.stream().allMatch(it -> it.published().clock().get(replica) > issued)) {
             run.tally.add(Count.VOLUME_ROLLED_BACK);
             node.rollBack(copy, downFor, LONG_CHECK);
