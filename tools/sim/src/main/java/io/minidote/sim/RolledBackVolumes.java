@@ -124,6 +124,7 @@ final class RolledBackVolumes {
         if (mayRollBack && !namesOtherHub) {
             later(this::takeSnapshot);
         } else if (mayRollBack
+                && !hasNeighbour(node)
                 && nodes.stream().allMatch(it -> it.published().clock().get(replica) > issued)) {
             run.tally.add(Count.VOLUME_ROLLED_BACK);
             node.rollBack(copy, downFor, LONG_CHECK);
@@ -136,6 +137,13 @@ final class RolledBackVolumes {
         } else {
             later(() -> rollBack(node, replica, copy, saved));
         }
+    }
+
+    /// An edge serves if an edge of its site finds the copy before a hub does. It then issues dots
+    /// again, although it sends none of them.
+    private static boolean hasNeighbour(SimulatedNode node) {
+        var membership = node.published().membership();
+        return membership.isEdge(node.self()) && membership.siteOf(node.self()).size() > 1;
     }
 
     private boolean hasOnlyReceived(SimulatedNode node, VectorClock saved) {

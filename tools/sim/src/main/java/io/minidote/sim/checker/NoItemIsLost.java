@@ -27,13 +27,15 @@ import java.util.function.Predicate;
 ///
 /// Looked at: the [Cart] and its receipts in every published view and in the end. An item is
 /// excused if a part of its request is listed instead of reissued. After such a listing the cart
-/// may be missing, so an item is also excused if its insertion is noted.
+/// may be missing, so an item is also excused if its insertion is noted. The same holds after the
+/// cluster has been founded again without its data.
 final class NoItemIsLost extends Checker {
 
     /// The frames that each replica has issued.
     private final Map<ReplicaId, List<Frame>> issued = new TreeMap<>();
 
     private final Set<Bytes> excused = new TreeSet<>();
+    private boolean isDataLost;
 
     NoItemIsLost() {
         super("no item is lost");
@@ -48,7 +50,11 @@ final class NoItemIsLost extends Checker {
             case Event.Persisted(var at, var frame) when frame.first().replica().equals(at) ->
                     issued.computeIfAbsent(at, _ -> new ArrayList<>()).add(frame);
             case Event.PutAside(_, var of, var from, var to) -> excuse(of, from, to, _ -> true);
-            case Event.Noted(Dot(var of, var counter)) when !excused.isEmpty() ->
+            case Event.Appended(var at, var tagged)
+                    when tagged.payload() instanceof Transaction.Founded
+                            && tagged.first().replica().equals(at) ->
+                    isDataLost |= tagged.after().isEmpty() && !issued.isEmpty();
+            case Event.Noted(Dot(var of, var counter)) when isDataLost || !excused.isEmpty() ->
                     excuse(of, counter, counter, NoItemIsLost::inserts);
             default -> {}
         }

@@ -60,6 +60,10 @@ public final class P8Available extends Checker {
     /// archived writes, and take an operator's commands meanwhile.
     private final Set<ReplicaId> serving = new HashSet<>();
 
+    /// The replicas that have refused a client since their latest start, because they repeat
+    /// writes.
+    private final Set<ReplicaId> repeating = new HashSet<>();
+
     /// Those that the cluster goes on without.
     private final Set<ReplicaId> forgotten = new HashSet<>();
 
@@ -119,8 +123,7 @@ public final class P8Available extends Checker {
                     require(
                             !(response instanceof Response.Loading(var why))
                                     || pausesBriefly(at, why)
-                                    || why.startsWith("repeating the writes")
-                                            && !serving.contains(at)
+                                    || repeatsWrites(at, why)
                                     || (why.startsWith("catching up")
                                                     || why.endsWith("the latest of this replica"))
                                             && isEarly(at, request)
@@ -172,6 +175,7 @@ public final class P8Available extends Checker {
             case Event.Stopped(var at) -> {
                 drains.remove(at);
                 serving.remove(at);
+                repeating.remove(at);
                 waiting.remove(at);
                 started.remove(at);
                 pausing.remove(at);
@@ -228,6 +232,16 @@ public final class P8Available extends Checker {
         started.replace(at, micros);
         pausing.replace(at, micros);
         cutOff.replace(at, micros);
+    }
+
+    /// A replica that repeats archived writes names a catch-up first, if both keep it from serving.
+    private boolean repeatsWrites(ReplicaId at, String why) {
+        var isNamed = why.startsWith("repeating the writes");
+        if (isNamed) {
+            repeating.add(at);
+        }
+        return !serving.contains(at)
+                && (isNamed || repeating.contains(at) && why.startsWith("catching up"));
     }
 
     private boolean pausesBriefly(ReplicaId at, String why) {

@@ -20,7 +20,9 @@ import java.util.TreeMap;
 /// twice: once to report, and once to bring or fetch the end.
 ///
 /// A member that has reported on a replica must stay within the cut. It is excused only if it knows
-/// a member that the retiring one did not know: the state of such a member raises the cut.
+/// a member that the retiring one did not know: the state of such a member raises the cut. The same
+/// holds for a member that the retiring one took for excused, although the leaving replica has
+/// admitted it too.
 ///
 /// The removal of an edge waits for no edge of another site. These stay within the cut although
 /// they have not reported.
@@ -38,6 +40,9 @@ final class RemovalsEnd extends Checker {
     /// The replicas on which each member has reported.
     private final Map<ReplicaId, Set<ReplicaId>> reported = new HashMap<>();
 
+    /// The members that each replica has admitted.
+    private final Map<ReplicaId, Set<ReplicaId>> admitted = new HashMap<>();
+
     private final Map<ReplicaId, View> views = new TreeMap<>();
     private final List<Cut> cuts = new ArrayList<>();
 
@@ -54,6 +59,10 @@ final class RemovalsEnd extends Checker {
                             && !tagged.first().replica().equals(at) ->
                     reported.computeIfAbsent(tagged.first().replica(), _ -> new HashSet<>())
                             .addAll(upTo.keySet());
+            case Event.Appended(_, var tagged)
+                    when tagged.payload() instanceof Transaction.Joined(var joiner, _, _) ->
+                    admitted.computeIfAbsent(tagged.first().replica(), _ -> new HashSet<>())
+                            .add(joiner);
             case Event.ForgottenWithoutDistantEdges(var edge, var hubs) ->
                     hubs.forEach(hub ->
                             check(
@@ -125,6 +134,12 @@ final class RemovalsEnd extends Checker {
         cuts.forEach(cut -> requireWithin(cut, at, view));
     }
 
+    private boolean raisesCut(Cut cut, ReplicaId member) {
+        return !cut.known().contains(member) && !cut.known().isForgotten(member)
+                || cut.excused().contains(member)
+                        && admitted.getOrDefault(cut.of(), Set.of()).contains(member);
+    }
+
     private void requireWithin(Cut cut, ReplicaId member, View view) {
         var count = view.clock().get(cut.of());
         if (count > cut.at()
@@ -135,10 +150,7 @@ final class RemovalsEnd extends Checker {
                                 && cut.known().isOrWasEdge(cut.of())
                                 && !cut.excused().contains(member))) {
             require(
-                    view.membership().members().stream()
-                            .anyMatch(other ->
-                                    !cut.known().contains(other)
-                                            && !cut.known().isForgotten(other)),
+                    view.membership().members().stream().anyMatch(other -> raisesCut(cut, other)),
                     "%s has %d events of %s, which was retired after %d",
                     member,
                     count,
