@@ -6,6 +6,7 @@ import io.minidote.base.Bytes;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.Field;
 import io.minidote.crdt.Key;
+import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.RecursiveResetMap;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
@@ -175,6 +176,34 @@ class EvictorTest {
     }
 
     /// A removed counter weighs more than a live one until the removal is stable.
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void fullNodeKeepsTheTotalsOfAnOriginThatHasNotSeenTheirReset(boolean restarts) {
+        start(EvictionPolicy.ALLKEYS_RANDOM);
+        fill(b, "0", 0, 300, FOR_EVER);
+        var counter = key("named", 1);
+        var register = new Key<>(counter.bucket(), counter.key(), LastWriterWinsRegister.TYPE);
+        a.update(
+                new Change<>(counter, new StringValue.Operation.Increment(2)),
+                new Change<>(register, new LastWriterWinsRegister.Operation.Assign(Bytes.of("v"))));
+        cluster.settle();
+
+        cluster.cutOff("b");
+        b.update(new Change<>(counter, StringValue.TYPE.reset().orElseThrow()));
+        a.update(new Change<>(register, LastWriterWinsRegister.TYPE.reset().orElseThrow()));
+        a.update(new Change<>(counter, new StringValue.Operation.Increment(6)));
+        healAndCompare();
+        if (restarts) {
+            b.restart();
+            cluster.settle();
+        }
+
+        b.update(new Change<>(counter, StringValue.TYPE.reset().orElseThrow()));
+        a.update(new Change<>(counter, new StringValue.Operation.Increment(1)));
+        healAndCompare();
+        assertThat(a.value(counter)).isEqualTo(b.value(counter)).isEqualTo(Bytes.of("1"));
+    }
+
     @Test
     void aCacheOfCountersStaysFull() {
         start(EvictionPolicy.ALLKEYS_LRU);

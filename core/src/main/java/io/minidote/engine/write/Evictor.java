@@ -3,6 +3,7 @@ package io.minidote.engine.write;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.HybridTime;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Expiry;
 import io.minidote.crdt.StreamEffect;
 import io.minidote.crdt.StringValue;
@@ -274,7 +275,10 @@ public final class Evictor {
                 if (!effect.removes()) {
                     eviction.changed(effect.key().bucket(), effect.key().key());
                 } else if (isNearlyFull && effect.key().type() != Expiry.TYPE) {
-                    remains.add(Location.of(effect.key()), tagged.first().replica());
+                    remains.add(
+                            Location.of(effect.key()),
+                            tagged.first().replica(),
+                            knownAtOrigin(tagged));
                 }
             }
         }
@@ -289,10 +293,17 @@ public final class Evictor {
         if (eviction.isOn() && isNearlyFull(weight())) {
             for (var effect : tagged.payload().effects()) {
                 if (effect.removes()) {
-                    remains.reduce(Location.of(effect.key()), tagged.first().replica());
+                    remains.reduce(
+                            Location.of(effect.key()),
+                            tagged.first().replica(),
+                            knownAtOrigin(tagged));
                 }
             }
         }
+    }
+
+    private static VectorClock knownAtOrigin(Tagged<Transaction> tagged) {
+        return tagged.after().with(tagged.last());
     }
 
     private boolean isFragment(Location key) {
@@ -408,7 +419,8 @@ public final class Evictor {
         context.keyChangeFeed.evicting(false);
         isEvicting = false;
         if (hasPeers || context.hasOldView) {
-            keys.subList(0, removed).forEach(key -> remains.add(key, context.self));
+            keys.subList(0, removed)
+                    .forEach(key -> remains.add(key, context.self, context.delivered()));
         }
         return removed;
     }

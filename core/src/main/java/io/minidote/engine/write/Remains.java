@@ -3,6 +3,7 @@ package io.minidote.engine.write;
 import io.minidote.clock.Dot;
 import io.minidote.clock.HybridTime;
 import io.minidote.clock.ReplicaId;
+import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Crdt;
 import io.minidote.crdt.DataType;
 import io.minidote.crdt.Prepared;
@@ -34,18 +35,22 @@ final class Remains {
         return weight;
     }
 
-    /// Records what a removal has left at a key. The totals of its origin are dropped at once.
-    void add(Location key, ReplicaId origin) {
-        if (reduce(key, origin)) {
+    /// Records the metadata that a removal has left at a key. The undone totals of its origin are
+    /// dropped at once.
+    ///
+    /// @param known the events that the origin had after the removal. It may still add to a total
+    ///   whose reset it lacks
+    void add(Location key, ReplicaId origin, VectorClock known) {
+        if (reduce(key, origin, known)) {
             var _ = count(key);
         }
     }
 
     /// Only drops these totals, and returns whether the key had remains.
-    boolean reduce(Location key, ReplicaId origin) {
+    boolean reduce(Location key, ReplicaId origin, VectorClock known) {
         var hasRemains = weight(key) > 0;
         if (hasRemains) {
-            context.state.forgetUndone(key, Collections.singleton(origin), context.delivered());
+            context.state.forgetUndone(key, Collections.singleton(origin), known);
         }
         return hasRemains;
     }
