@@ -165,7 +165,7 @@ final class IdentityHandler {
     ///
     /// @param common the number of own events that the member has, too
     private void fork(ReplicaId member, long common, String claim, String why) {
-        context.identityCheck.unreachable(member);
+        context.identityCheck.accusedBy(member);
         if (context.membership().isEdge(member) && !context.settings.isEdge()) {
             overrule(member);
         } else if (accusations.isUpheld(member, claim, witness -> follows(witness, common))) {

@@ -50,6 +50,9 @@ public final class IdentityCheck {
     /// The uncompared members whose latest greeting had no event of this replica.
     private final SortedSet<ReplicaId> blank = new TreeSet<>();
 
+    /// The uncompared members that take this replica for a copy. They need no data to know it.
+    private final Set<ReplicaId> accusers = new TreeSet<>();
+
     /// The members at the start, and the peers that have been heard since. It is empty once a
     /// member has compared.
     private final SortedSet<ReplicaId> met = new TreeSet<>();
@@ -111,6 +114,12 @@ public final class IdentityCheck {
         blank.remove(member);
     }
 
+    /// A member has found that this replica is a copy. It gets no data while that claim stands.
+    public void accusedBy(ReplicaId member) {
+        unreachable(member);
+        accusers.add(member);
+    }
+
     /// A peer of this cluster has sent a message. An earlier copy of a disk doesn't know the
     /// members that have joined since. So until one member has compared, each new peer has to
     /// compare too.
@@ -138,7 +147,7 @@ public final class IdentityCheck {
     /// Whether a member may receive data before it has compared. Without an event of this replica
     /// it has nothing to compare, and may need that data to learn of this replica at all.
     boolean isExempt(ReplicaId member) {
-        return isPassed() && blank.contains(member);
+        return isPassed() && blank.contains(member) && !accusers.contains(member);
     }
 
     /// A member has compared: everything that it has of this replica is here.
@@ -149,6 +158,7 @@ public final class IdentityCheck {
             met.clear();
         }
         uncompared.remove(member);
+        accusers.remove(member);
         if (awaited.remove(member)) {
             var soon = now.plus(AFTER_FIRST);
             until = soon.isBefore(until) ? soon : until;
