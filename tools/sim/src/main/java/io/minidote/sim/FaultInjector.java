@@ -1,5 +1,6 @@
 package io.minidote.sim;
 
+import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
@@ -180,7 +181,8 @@ final class FaultInjector {
                 && nodes.stream().allMatch(FaultInjector::isSettled)
                 && chance.percent(50)
                 && nodes.stream().noneMatch(this::isForgotten)
-                && nodes.stream().noneMatch(this::mayBeCutOff)) {
+                && nodes.stream().noneMatch(this::mayBeCutOff)
+                && !edgeAwaitsRemovalAtEarlierLevel()) {
             run.tally.add(Count.ENDED_AS_CHAIN);
             everyLinkWorks = false;
             network.healAll();
@@ -207,6 +209,15 @@ final class FaultInjector {
                         || node.hasServed()
                                 && view.membership().cluster() != 0
                                 && view.membership().leaving().isEmpty());
+    }
+
+    /// At an earlier level, the removal of a replaced hub needs all links. The level rises only
+    /// after that removal, and no edge can join before.
+    private boolean edgeAwaitsRemovalAtEarlierLevel() {
+        var hubs = nodes.hubs();
+        return hubs.size() < nodes.size()
+                && hubs.stream().anyMatch(hub -> hub.durable().isEmpty())
+                && hubs.stream().noneMatch(hub -> Capability.EDGES.isIn(hub.published().level()));
     }
 
     /// Such a node may start over only when its witnesses hear the accusers, which needs their

@@ -134,8 +134,22 @@ final class Operator {
                     .ifPresent(this::found);
         }
         if (restoring == 0 && hubs.stream().allMatch(Operator::isUpAndEmpty)) {
-            hubs.stream().filter(SimulatedNode::startedOver).findFirst().ifPresent(this::found);
+            hubs.stream()
+                    .filter(SimulatedNode::startedOver)
+                    .findFirst()
+                    .ifPresent(this::foundEmpty);
         }
+    }
+
+    /// The edges of the lost cluster can't join the new one with their data.
+    private void foundEmpty(SimulatedNode hub) {
+        for (var node : nodes) {
+            if (node.isEdge() && !node.durable().isEmpty()) {
+                node.lose();
+                restart(node);
+            }
+        }
+        found(hub);
     }
 
     /// Whether a node has data, and its replica is not admitted.

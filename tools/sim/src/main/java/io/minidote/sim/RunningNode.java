@@ -21,6 +21,7 @@ import io.minidote.sim.checker.NothingUntold;
 import io.minidote.sim.random.Chance;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
+import io.minidote.storage.CorruptFile;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFull;
 import io.minidote.storage.LogOptions;
@@ -661,8 +662,13 @@ final class RunningNode {
     }
 
     private void save(SavedState saved) throws IOException {
-        if (disk.save(saved, published.stable())) {
+        if (!disk.save(saved, published.stable())) {
+            return;
+        }
+        try {
             revisits.next(published);
+        } catch (CorruptFile corrupt) { // a real node refuses only this read
+            node.found(corrupt);
         }
     }
 

@@ -52,6 +52,9 @@ final class SimulatedDoor {
 
     private boolean holdsForMerge;
 
+    /// A member that connects later may do so after the replica has decided to merge.
+    private List<ReplicaId> reachableAtHold = List.of();
+
     /// The deadline of the drain before a merge in place.
     private Instant mergeDeadline = Instant.MIN;
 
@@ -192,6 +195,7 @@ final class SimulatedDoor {
     private void holdForMerge() {
         waitBegan = isDraining ? waitBegan : run.agenda.micros();
         mergeDeadline = node.clock().now().plus(DRAIN);
+        reachableAtHold = reachable();
         run.tell(new Event.BeganDrain(node.self(), DRAIN));
         var held = new Input.ClientsHeld(mergeDeadline);
         node.hint(new Input.Settle(new Call(_ -> node.hint(held))));
@@ -205,7 +209,10 @@ final class SimulatedDoor {
         if (isOpen()
                 && !(holdsForMerge && node.clock().now().isAfter(mergeDeadline))
                 && hasWaits()) {
-            drained(reachable(), node.published().clock());
+            var members =
+                    reachable().stream()
+                            .filter(it -> !holdsForMerge || reachableAtHold.contains(it));
+            drained(members.toList(), node.published().clock());
         }
     }
 

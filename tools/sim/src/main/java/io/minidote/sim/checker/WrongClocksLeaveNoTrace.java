@@ -66,6 +66,12 @@ public final class WrongClocksLeaveNoTrace extends Checker {
     @Override
     public void on(Event event) {
         misledEdges.on(event);
+        if (event instanceof Event.Published(var at, var view)) {
+            // A replica keeps only the clocks of its members.
+            heardRight
+                    .computeIfAbsent(at, _ -> new TreeSet<>())
+                    .retainAll(view.membership().members());
+        }
         switch (event) {
             case Event.Stepped stepped -> {
                 now = stepped.clock();
