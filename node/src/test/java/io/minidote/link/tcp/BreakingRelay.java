@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -19,6 +20,7 @@ final class BreakingRelay implements Closeable {
     /// The number of breaks from which on the relay accepts no connection.
     volatile int mostBreaks = Integer.MAX_VALUE;
 
+    private final Semaphore passage = new Semaphore(1);
     private final ServerSocket server = new ServerSocket(0, 50, LOOPBACK);
 
     BreakingRelay(int target, int bytesPerConnection) throws IOException {
@@ -39,6 +41,16 @@ final class BreakingRelay implements Closeable {
         return server.getLocalPort();
     }
 
+    /// Carries no bytes of the caller meanwhile, and so breaks no connection.
+    void holdDuring(Runnable action) {
+        passage.acquireUninterruptibly();
+        try {
+            action.run();
+        } finally {
+            passage.release();
+        }
+    }
+
     private void relay(Socket near, int target, int bytes) {
         try (near;
                 var far = breaks.get() < mostBreaks ? new Socket(LOOPBACK, target) : null) {
@@ -54,6 +66,8 @@ final class BreakingRelay implements Closeable {
                 if (length < 0) {
                     return;
                 }
+                passage.acquire();
+                passage.release();
                 far.getOutputStream().write(buffer, 0, length);
                 carried.addAndGet(length);
                 left -= length;

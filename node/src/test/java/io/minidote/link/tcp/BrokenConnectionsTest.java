@@ -141,8 +141,11 @@ class BrokenConnectionsTest {
     @Test
     void eachLaneContinuesItsOwnMessage() throws IOException {
         connect(BYTES_PER_CONNECTION);
-        a.send("b", message(100_000), Priority.CONSENSUS);
-        a.send("b", message(150_000), Priority.BULK);
+        // A break before the second call would drop its message, which has not begun.
+        relay.holdDuring(() -> {
+            a.send("b", message(100_000), Priority.CONSENSUS);
+            a.send("b", message(150_000), Priority.BULK);
+        });
 
         awaitExactly(message(100_000), message(150_000));
     }
