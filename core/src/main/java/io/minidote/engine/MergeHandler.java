@@ -159,15 +159,18 @@ final class MergeHandler {
 
     /// A peer's log no longer has the updates that are missing here. Its state has them, and so may
     /// the log of the last donor. The state of a held origin is not fetched: it contains the result
-    /// of the bad update.
+    /// of the bad update. During a merge it is not yet known which updates are missing.
     void pruned(ReplicaId peer, PeerMessage.Pruned pruned) {
         context.antiEntropy().puller().refused(peer, pruned.origin());
         var origin = pruned.origin();
         var taken = context.broadcast.taken();
-        if (taken.get(origin) + 1 >= pruned.wholeFrom() || origin.equals(context.self)) {
+        if (taken.get(origin) + 1 >= pruned.wholeFrom()
+                || origin.equals(context.self)
+                || merging != null
+                || pause != null) {
             return;
         }
-        context.stateFetcher.logIsUseless(peer);
+        context.stateFetcher.giveUpLogOf(peer);
         var donor = context.stateFetcher.donorWithLog(origin, taken.get(origin));
         if (donor.isPresent()) {
             context.antiEntropy().puller().pullNow(donor.get(), origin, taken);

@@ -233,7 +233,7 @@ final class RemovalHandler {
             answerEdge(envelope.from(), remaining);
             return;
         }
-        context.stateFetcher.logIsUseless(envelope.from());
+        context.stateFetcher.giveUpLogOf(envelope.from());
         var bothSides =
                 !membership.remains(envelope.from())
                         && remaining.stream().anyMatch(membership::isForgotten);

@@ -191,7 +191,7 @@ public final class StateFetcher {
 
     /// A peer can't send the missing updates from its log: it has pruned them, or has forgotten
     /// this replica.
-    public void logIsUseless(ReplicaId peer) {
+    public void giveUpLogOf(ReplicaId peer) {
         lastDonor = lastDonor.filter(donor -> !donor.equals(peer));
     }
 

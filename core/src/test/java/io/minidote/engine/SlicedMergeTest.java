@@ -3,12 +3,15 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.crdt.Key;
 import io.minidote.crdt.StringValue;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.membership.Release;
 import io.minidote.replica.Action;
 import io.minidote.replica.Change;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -62,6 +65,54 @@ class SlicedMergeTest extends TransferScenario {
                 .containsOnly(0, 1, KEYS + 1);
         assertThat(b.view.read(COUNTER).value())
                 .hasToString(Integer.toString(1_000 + slices.get()));
+        assertConverged(cluster);
+    }
+
+    /// The donor repeats during the merge that it has pruned the updates that its state contains.
+    @Test
+    void updatesDuringALongMergeComeFromTheLogOfTheDonor() {
+        var cluster = Cluster.running("a", "b", "c");
+        var c = cluster.machine("c");
+        cluster.cutOff("c");
+        for (var i = 0; i < 3 * KEYS / 2; i++) {
+            assign(cluster.machine(i % 2 == 0 ? "a" : "b"), i);
+        }
+        cluster.settle();
+        cluster.machine("a").prune();
+        cluster.machine("b").prune();
+        cluster.settle();
+        c.wanted.clear();
+        var donors = new LinkedHashSet<String>();
+        cluster.fate =
+                message -> {
+                    if (message.content() instanceof PeerMessage.AskForState) {
+                        donors.add(message.to());
+                    }
+                    return List.of(message);
+                };
+        var slices = new AtomicInteger();
+        cluster.betweenSlices =
+                () -> {
+                    if (adopted(c)) {
+                        return;
+                    }
+                    if (slices.getAndIncrement() == 0) {
+                        var third = cluster.machine(donors.contains("a") ? "b" : "a");
+                        third.update(increment(1));
+                        cluster.pass(100);
+                        third.prune();
+                    }
+                    cluster.pass(100);
+                    cluster.pass(100);
+                };
+
+        cluster.deliverAll();
+        cluster.cut.clear();
+        cluster.introduce("a", "b", "c");
+        cluster.settle();
+
+        assertThat(slices.get()).isGreaterThan(5);
+        assertThat(donors).hasSize(1);
         assertConverged(cluster);
     }
 
