@@ -138,7 +138,10 @@ final class JoinHandler {
         if (envelope.cluster() != 0 && envelope.cluster() == context.cluster()) {
             context.antiEntropy().heard(from);
             context.identityCheck.heard(
-                    from, hello.clock().get(context.self), context.time.steady());
+                    from,
+                    hello.clock().get(context.self),
+                    !hello.clock().isEmpty(),
+                    context.time.steady());
             context.meet(from, context.membership().completed(hello.clock()));
             if (!context.compares(from)) {
                 context.identityCheck.passed(from, hello.role().isEdge(), context.time.steady());

@@ -3,6 +3,8 @@ package io.minidote.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.minidote.base.Bytes;
+import io.minidote.broadcast.Envelope;
+import io.minidote.broadcast.PeerMessage;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
@@ -10,7 +12,10 @@ import io.minidote.replica.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Edges and hubs that start on an earlier copy of their disks.
 class EdgeCopiesTest extends EdgeScenario {
@@ -95,6 +100,68 @@ class EdgeCopiesTest extends EdgeScenario {
                 .containsExactly(OptionalLong.of(common));
         assertThat(a.view.read(SET).value()).isEmpty();
         assertThat(second.view.read(SET).value()).containsExactly(Bytes.of("original"));
+    }
+
+    /// The neighbour has no event of the copy, but knows of updates that the copy has lost.
+    @ParameterizedTest
+    @EnumSource
+    void copySendsNothingToANeighbourWhoseComparisonFollowsItsGreeting(Comparison comparison) {
+        var first = links.add("s1", "shop", "a");
+        var second = links.add("s2", "shop", "a");
+        pass(5_000);
+        var log = List.copyOf(first.log);
+        for (var i = 0; i < 5; i++) {
+            a.update(add("received " + i));
+        }
+        pass(5_000);
+        links.disconnect("s2");
+        cluster.cut("s1", "s2");
+        second.step(new Input.Disconnected("s1"));
+        first.step(new Input.Disconnected("s2"));
+        first.update(add("original"));
+        pass(2_000);
+        links.disconnect("s1");
+        first.log.clear();
+        first.log.addAll(log);
+        first.synced = first.logFrom + log.size();
+        first.reports = new TreeMap<>();
+        start(first);
+        pass(4_000);
+        assertThat(first.update(add("copy"))).isInstanceOf(Response.Updated.class);
+        pass(100);
+
+        cluster.heal("s1", "s2");
+        if (comparison == Comparison.LOST_ONCE) {
+            loseFirstComparisonOf("s2");
+        } else if (comparison == Comparison.AFTER_A_REPORT) {
+            second.update(add("of the neighbour"));
+            var question = new PeerMessage.AskForReport(second.view.clock());
+            second.step(
+                    new Input.Received(new Envelope(first.id, members(first).cluster(), question)));
+            cluster.deliverAll();
+        }
+        cluster.introduce("s1", "s2");
+        pass(8_000);
+        assertThat(second.view.clock().get(first.id)).isZero();
+    }
+
+    enum Comparison {
+        BEFORE_A_REPORT,
+        AFTER_A_REPORT,
+        LOST_ONCE
+    }
+
+    private void loseFirstComparisonOf(String sender) {
+        var usual = cluster.fate;
+        cluster.fate =
+                message -> {
+                    if (message.from().equals(sender)
+                            && message.content() instanceof PeerMessage.RunsKnown) {
+                        cluster.fate = usual;
+                        return List.of();
+                    }
+                    return usual.apply(message);
+                };
     }
 
     @Test

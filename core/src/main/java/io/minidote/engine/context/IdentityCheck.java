@@ -47,8 +47,13 @@ public final class IdentityCheck {
     /// Whether any of these waits may have an end. That for an unreachable member has none.
     private boolean hasEnds;
 
-    /// The uncompared members whose latest greeting had no event of this replica.
-    private final SortedSet<ReplicaId> blank = new TreeSet<>();
+    /// A member that knows this replica sends a comparison behind each greeting. After this number
+    /// of greetings none will come, even if one was lost.
+    private static final int GREETINGS = 3;
+
+    /// The uncompared members whose latest greeting had no event of this replica, each with the
+    /// number of greetings that are still awaited.
+    private final Map<ReplicaId, Integer> blank = new TreeMap<>();
 
     /// The uncompared members that take this replica for a copy. They need no data to know it.
     private final Set<ReplicaId> accusers = new TreeSet<>();
@@ -133,9 +138,10 @@ public final class IdentityCheck {
     /// A member is reachable, and has to compare.
     ///
     /// @param count the number of this replica's events that the member has
-    public void heard(ReplicaId member, long count, Instant now) {
+    /// @param hasData whether it has any events. Without them it can't compare
+    public void heard(ReplicaId member, long count, boolean hasData, Instant now) {
         if (count == 0 && isUncompared(member)) {
-            blank.add(member);
+            blank.put(member, hasData ? Math.max(0, blank.getOrDefault(member, GREETINGS) - 1) : 0);
         } else {
             blank.remove(member);
         }
@@ -145,9 +151,11 @@ public final class IdentityCheck {
     }
 
     /// Whether a member may receive data before it has compared. Without an event of this replica
-    /// it has nothing to compare, and may need that data to learn of this replica at all.
+    /// it may need that data to learn of this replica at all.
     boolean isExempt(ReplicaId member) {
-        return isPassed() && blank.contains(member) && !accusers.contains(member);
+        return isPassed()
+                && blank.getOrDefault(member, GREETINGS) == 0
+                && !accusers.contains(member);
     }
 
     /// A member has compared: everything that it has of this replica is here.
