@@ -10,6 +10,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.Cluster.Machine;
 import io.minidote.membership.Release;
+import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -101,8 +102,11 @@ class EdgeAdmissionTest extends EdgeScenario {
         var copy = new ReplicaId("copy", 1);
         var ask = new PeerMessage.AskToJoin(x.view.clock(), Role.edge(""));
         var request = new Input.Received(new Envelope(copy, members(a).cluster(), ask));
+        a.wanted.clear();
         a.step(request);
         assertThat(members(a).contains(copy)).isFalse();
+        assertThat(actions(a, Action.Send.class).toString())
+                .contains("updates of the edge " + x.id, "keep the data directory");
 
         links.connect("x", "a");
         pass(3_000);
