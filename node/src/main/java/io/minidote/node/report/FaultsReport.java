@@ -1,6 +1,7 @@
 package io.minidote.node.report;
 
 import io.minidote.clock.ReplicaId;
+import io.minidote.membership.Membership;
 import io.minidote.replica.Faults;
 import io.minidote.replica.Status;
 import java.util.ArrayList;
@@ -35,7 +36,11 @@ public record FaultsReport(Status replica, List<String> unnamed) {
                         findings.add(new Finding("held", held.update().replica(), text(held))));
         faults.forks()
                 .forEach(fork ->
-                        findings.add(new Finding("fork", fork.upTo().replica(), text(fork))));
+                        findings.add(
+                                new Finding(
+                                        "fork",
+                                        fork.upTo().replica(),
+                                        text(fork, replica.membership()))));
         faults.disputes()
                 .forEach(dispute ->
                         findings.add(new Finding("dispute", dispute.peer(), text(dispute))));
@@ -60,10 +65,15 @@ public record FaultsReport(Status replica, List<String> unnamed) {
                 .formatted(origin.name(), held.update(), held.why(), wayOut);
     }
 
-    private static String text(Faults.Fork fork) {
-        return ("%s has other updates of %s than this node, at or before number %d. minidote verify"
-                        + " names the keys; expel the faulty member, and rebuild those that differ")
-                .formatted(fork.peer().name(), fork.upTo().replica(), fork.upTo().counter());
+    /// A forgotten origin may have been a copied disk, whose successor must not be banned.
+    static String text(Faults.Fork fork, Membership membership) {
+        var origin = fork.upTo().replica();
+        var wayOut =
+                membership.isForgotten(origin)
+                        ? "that replica is forgotten, so rebuild the members that differ"
+                        : "expel the faulty member, and rebuild those that differ";
+        return "%s has other updates of %s than this node, at or before number %d. minidote verify names the keys; %s"
+                .formatted(fork.peer().name(), origin, fork.upTo().counter(), wayOut);
     }
 
     private static String text(Faults.Dispute dispute) {

@@ -1,0 +1,35 @@
+package io.minidote.node.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
+import io.minidote.membership.Membership;
+import io.minidote.replica.Faults;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class FaultsReportTest {
+
+    @Test
+    void twoHistoriesOfAForgottenReplicaNeedNoExpulsion() {
+        var origin = new ReplicaId("till", 1);
+        var hub = new ReplicaId("hub", 2);
+        var fork = new Faults.Fork(new Dot(origin, 3), hub);
+        var retired =
+                new Membership(
+                        1,
+                        new TreeMap<>(),
+                        new TreeMap<>(),
+                        new TreeMap<>(
+                                Map.of(origin, new Membership.Retirement(3, new Dot(hub, 9)))),
+                        new TreeMap<>(),
+                        new TreeSet<>(),
+                        new TreeMap<>());
+
+        assertThat(FaultsReport.text(fork, Membership.NONE)).contains("expel", "rebuild");
+        assertThat(FaultsReport.text(fork, retired)).contains("rebuild").doesNotContain("expel");
+    }
+}
