@@ -62,8 +62,13 @@ class EdgePageTest {
                 .contains("WRONGPASS");
 
         type("ssh 10.0.0.1 a/service stop");
-        assertThat(type(sale.get(1)))
-                .matches("8\n0\nonline:false\r\ncontact_seconds_ago:[0-9.]+\r\nunsent_updates:1");
+        var offline = sale.get(1).lines().toList();
+        assertThat(type(offline.get(0))).isEqualTo("8\n0");
+        // A last report of the hub may arrive after the end of the link. It counts for 3 s.
+        eventually(() ->
+                assertThat(type(offline.get(1)))
+                        .matches(
+                                "online:false\r\ncontact_seconds_ago:[0-9.]+\r\nunsent_updates:1"));
         type("ssh till shop17/service restart; ssh 10.0.0.1 a/service start");
         eventually(() -> assertThat(type(sale.get(2))).isEqualTo("8"));
 
