@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.minidote.doors.redis.protocol.Limits;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import org.junit.jupiter.api.Tag;
@@ -82,10 +81,8 @@ class ClientLimitsTest extends OneDoor {
                     client.say("GET", "k");
                 }
             }
-            for (var i = 0; i < 1_000_000 && stat(other, "stats", CLOSED_FOR_OUTPUT) == 0; i++) {
-                // A client in the middle of a long answer also leaves much untaken.
-                assertThat(other.ask("PING")).isEqualTo("+PONG");
-            }
+            // A client in the middle of a long answer also leaves much untaken.
+            awaitClosed(other, CLOSED_FOR_OUTPUT, 1);
             assertThat(stat(other, "stats", CLOSED_FOR_OUTPUT)).isBetween(1L, 20L);
             for (var client : lazy) {
                 client.close();
@@ -109,7 +106,7 @@ class ClientLimitsTest extends OneDoor {
                 var client = client(door);
                 begun.add(client);
                 var kind = i % 3;
-                untilClosed(() -> {
+                inBackground(() -> {
                     switch (kind) {
                         case 0 ->
                                 client.raw(
@@ -126,9 +123,7 @@ class ClientLimitsTest extends OneDoor {
                     }
                 });
             }
-            for (var i = 0; i < 1_000_000 && stat(other, "stats", CLOSED_FOR_INPUT) < 8; i++) {
-                assertThat(other.ask("PING")).isEqualTo("+PONG");
-            }
+            awaitClosed(other, CLOSED_FOR_INPUT, 8);
             assertThat(stat(other, "stats", CLOSED_FOR_INPUT)).isBetween(8L, 10L);
             for (var client : begun) {
                 client.close();
@@ -155,7 +150,7 @@ class ClientLimitsTest extends OneDoor {
                 kept.add(client);
                 var much = i + "x".repeat(900_000);
                 var kind = i % 5;
-                untilClosed(() -> {
+                inBackground(() -> {
                     switch (kind) {
                         case 0 -> client.say("BLPOP", much, "0");
                         case 1 -> client.say("SUBSCRIBE", much);
@@ -165,9 +160,7 @@ class ClientLimitsTest extends OneDoor {
                     }
                 });
             }
-            for (var i = 0; i < 1_000_000 && stat(other, "stats", CLOSED_FOR_INPUT) < 11; i++) {
-                assertThat(other.ask("PING")).isEqualTo("+PONG");
-            }
+            awaitClosed(other, CLOSED_FOR_INPUT, 11);
             assertThat(stat(other, "stats", CLOSED_FOR_INPUT)).isBetween(11L, 13L);
             for (var client : kept) {
                 client.close();
@@ -179,13 +172,27 @@ class ClientLimitsTest extends OneDoor {
         void write() throws IOException;
     }
 
-    /// The limit may end a connection while its client still writes.
-    private static void untilClosed(Writing writing) throws IOException {
-        try {
-            writing.write();
-        } catch (SocketException closed) {
-            assertThat(closed).hasMessageMatching("Broken pipe|Connection reset.*");
+    /// The limit may end a connection while its client still writes. The write may then block until
+    /// the kernel drops the other end, so the test does not wait for it.
+    private static void inBackground(Writing writing) {
+        Thread.startVirtualThread(() -> {
+            try {
+                writing.write();
+            } catch (IOException _) {
+                // The tests count the closed connections at the door.
+            }
+        });
+    }
+
+    /// Waits until a limit has closed this number of clients. Another one is served meanwhile.
+    private static void awaitClosed(RespClient other, String counter, int least)
+            throws IOException, InterruptedException {
+        for (var i = 0; i < 2_000 && stat(other, "stats", counter) < least; i++) {
+            Thread.sleep(10);
         }
+        assertThat(stat(other, "stats", counter))
+                .as("%s; the clients: %s", counter, other.ask("CLIENT", "LIST"))
+                .isGreaterThanOrEqualTo(least);
     }
 
     private static final String CLOSED_FOR_INPUT = "input_limit_disconnections";
