@@ -27,15 +27,17 @@ import java.util.function.Predicate;
 ///
 /// Looked at: the [Cart] and its receipts in every published view and in the end. An item is
 /// excused if a part of its request is listed instead of reissued. After such a listing the cart
-/// may be missing, so an item is also excused if its insertion is noted. The same holds after the
-/// cluster has been founded again without its data.
+/// may be missing, so an item is also excused if its insertion is noted. The same holds for the
+/// insertions of a cluster that was lost with all its data.
 final class NoItemIsLost extends Checker {
 
     /// The frames that each replica has issued.
     private final Map<ReplicaId, List<Frame>> issued = new TreeMap<>();
 
     private final Set<Bytes> excused = new TreeSet<>();
-    private boolean isDataLost;
+
+    /// The replicas that had issued frames when the cluster was founded again without its data.
+    private final Set<ReplicaId> ofLostCluster = new TreeSet<>();
 
     NoItemIsLost() {
         super("no item is lost");
@@ -52,9 +54,11 @@ final class NoItemIsLost extends Checker {
             case Event.PutAside(_, var of, var from, var to) -> excuse(of, from, to, _ -> true);
             case Event.Appended(var at, var tagged)
                     when tagged.payload() instanceof Transaction.Founded
-                            && tagged.first().replica().equals(at) ->
-                    isDataLost |= tagged.after().isEmpty() && !issued.isEmpty();
-            case Event.Noted(Dot(var of, var counter)) when isDataLost || !excused.isEmpty() ->
+                            && tagged.first().replica().equals(at)
+                            && tagged.after().isEmpty() ->
+                    ofLostCluster.addAll(issued.keySet());
+            case Event.Noted(Dot(var of, var counter))
+                    when ofLostCluster.contains(of) || !excused.isEmpty() ->
                     excuse(of, counter, counter, NoItemIsLost::inserts);
             default -> {}
         }
