@@ -84,7 +84,9 @@ final class IdentityHandler {
 
     void tick() {
         var copy = context.identityCheck.copy().orElse(null);
-        if (copy != null && context.uplink().isPresent()) {
+        if (copy != null
+                && (context.uplink().isPresent()
+                        || context.joinDecision.hearsUnknownHub(context.membership()))) {
             context.lifecycle.startOver(copy.why(), OptionalLong.of(copy.common()));
         }
         removeRecords();

@@ -220,6 +220,13 @@ public final class JoinDecision {
                         each.from().equals(replica) && each.hello().phase() == Phase.COMPLETE);
     }
 
+    /// Whether a complete hub of this cluster is heard whose join is missing in `membership`.
+    public boolean hearsUnknownHub(Membership membership) {
+        return heardIn(membership.cluster(), Phase.COMPLETE).stream()
+                .map(Heard::from)
+                .anyMatch(hub -> !membership.contains(hub) && !membership.isForgotten(hub));
+    }
+
     /// The role that the node of this name has stated, if it was heard lately.
     public Optional<Role> roleOf(String name) {
         return Optional.ofNullable(heard.get(name)).map(each -> each.hello().role());

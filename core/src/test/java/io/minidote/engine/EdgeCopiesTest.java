@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Edges and hubs that start on an earlier copy of their disks.
 class EdgeCopiesTest extends EdgeScenario {
@@ -75,6 +76,29 @@ class EdgeCopiesTest extends EdgeScenario {
                 .extracting(Action.StartOver::common)
                 .containsExactly(OptionalLong.of(common));
         assertThat(b.view.read(SET).value()).containsExactly(Bytes.of("original"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void restoredEdgeEndsAtAHubThatHasJoinedSinceTheImage(boolean writes) {
+        var restore = image(x);
+        x.update(add("original"));
+        pass(1_000);
+        links.disconnect("x");
+        cluster.wipe("d", 9);
+        links.introduce("d");
+        pass(5_000);
+        assertThat(cluster.machine("d").replica.serves()).isTrue();
+        restore.run();
+        if (writes) {
+            pass(3_100);
+            assertThat(x.update(add("copy"))).isInstanceOf(Response.Updated.class);
+        }
+
+        links.connect("x", "d");
+        pass(8_000);
+        assertThat(writes ? x.startOver : x.renew).isTrue();
+        assertThat(a.view.read(SET).value()).containsExactly(Bytes.of("original"));
     }
 
     @Test

@@ -524,12 +524,16 @@ public final class ReplicaContext {
         }
     }
 
-    /// Ends this replica, because its data is a copy. An edge without an uplink does so later.
+    /// Ends this replica, because its data is a copy. An edge without an uplink does so later. Its
+    /// uplink may be a hub that has joined since the copy was made.
     ///
     /// @param common present after a fork: the number of own events that the original has, too
     public void endCopy(String why, OptionalLong common) {
         if (identityCheck.copy().isPresent()
-                || settings.isEdge() && lifecycle.isComplete() && heardHubs().isEmpty()) {
+                || settings.isEdge()
+                        && lifecycle.isComplete()
+                        && heardHubs().isEmpty()
+                        && !joinDecision.hearsUnknownHub(membership())) {
             identityCheck.foundCopy(
                     new IdentityCheck.Copy(why, common.orElse(delivered().get(self))));
         } else if (common.isPresent()) {
