@@ -6,6 +6,7 @@ import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
 import io.minidote.sim.random.Chance;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.IntPredicate;
 import java.util.function.IntSupplier;
@@ -527,6 +528,7 @@ final class FaultInjector {
         var millis = chance.pick(List.of(50L, 3_000L, 100_000L));
         var by = Duration.ofMillis(chance.between(1, millis));
         run.tell(new Event.ClockChanged());
+        var before = node.clock().timeOfDay();
         if (chance.percent(50)) {
             run.tally.add(Count.CLOCK_JUMPED_AHEAD);
             node.clock().jump(by);
@@ -534,6 +536,7 @@ final class FaultInjector {
             run.tally.add(Count.CLOCK_JUMPED_BACK);
             node.clock().jump(by.negated());
         }
+        tellJump(node, before);
         if (chance.percent(50)) {
             run.agenda.in(chance.between(50_000, 3_000_000), () -> correct(node));
         }
@@ -542,8 +545,16 @@ final class FaultInjector {
     private void correct(SimulatedNode node) {
         if (node.clock().hasJumped()) {
             run.tell(new Event.ClockChanged());
+            var before = node.clock().timeOfDay();
             node.clock().correct();
+            tellJump(node, before);
         }
+    }
+
+    private void tellJump(SimulatedNode node, Instant before) {
+        run.tell(
+                new Event.ClockJumped(
+                        node.self(), Duration.between(before, node.clock().timeOfDay())));
     }
 
     /// Stops the clients for a while, so that replicas may reach equal clocks in the middle of a

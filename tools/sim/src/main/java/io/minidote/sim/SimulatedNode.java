@@ -485,6 +485,7 @@ final class SimulatedNode {
         var elsewhere = nodes.elsewhere(this);
         run.tell(new Event.Lost(self, elsewhere));
         asides.forEach(aside -> run.tell(new Event.Lost(aside.replica(), elsewhere)));
+        renewed.forEach(onThisDisk -> run.tell(new Event.Lost(onThisDisk.replica(), elsewhere)));
         asides.clear();
         earlier.clear();
         putIn(new SimulatedDisk(chance.seed()));

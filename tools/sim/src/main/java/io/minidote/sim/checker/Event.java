@@ -287,6 +287,9 @@ public sealed interface Event {
     /// A machine's clock has jumped, or was corrected. Replicas go by other times from now on.
     record ClockChanged() implements Event {}
 
+    /// The same for one node, outside the faults of [ClockHoursWrong].
+    record ClockJumped(ReplicaId at, Duration by) implements Event {}
+
     /// From now on replicas may use a time that is hours wrong, or none does.
     record ClockHoursWrong(boolean isWrong) implements Event {}
 

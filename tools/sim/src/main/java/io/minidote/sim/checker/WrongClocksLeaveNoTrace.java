@@ -23,7 +23,8 @@ import java.util.TreeSet;
 /// status of each replica that has had no wrong report for [#SILENCE_MICROS]. A view without
 /// expiring keys may keep the time of its latest event, so it only must not be ahead. A replica
 /// keeps a wrong time that is behind, because a silence moves no time forward. It also keeps the
-/// time of clocks that it has never heard right, because its own clock may be the wrong one.
+/// time of clocks that it has never heard right, because its own clock may be the wrong one. The
+/// same holds if its own clock jumps by more than `clock.max-drift` before the silence has counted.
 ///
 /// The [MisledEdges] are excused.
 public final class WrongClocksLeaveNoTrace extends Checker {
@@ -37,6 +38,8 @@ public final class WrongClocksLeaveNoTrace extends Checker {
     /// Two clocks with no greater error are within `clock.max-drift`, unless one has jumped.
     private static final Duration SURELY_RIGHT = Duration.ofSeconds(5);
 
+    private static final Duration MAX_DRIFT = Duration.ofMinutes(1);
+
     private final Set<String> begunWrong = new TreeSet<>();
 
     /// The replicas that have received a wrong report since their last step. They may be frozen.
@@ -48,8 +51,15 @@ public final class WrongClocksLeaveNoTrace extends Checker {
     /// The peers whose right clock each replica has heard since its latest start.
     private final Map<ReplicaId, Set<ReplicaId>> heardRight = new TreeMap<>();
 
+    /// The sum of the jumps of each replica's clock since other clocks became wrong.
+    private final Map<ReplicaId, Duration> jumped = new TreeMap<>();
+
     /// The replicas that keep the wrong time of silent peers.
     private final Set<ReplicaId> outvoted = new TreeSet<>();
+
+    /// The replicas that have had no right report since their latest wrong one. An outvoted one
+    /// stays so after the correction, because the stopped nodes may fail to start.
+    private final Set<ReplicaId> alone = new TreeSet<>();
 
     private final MisledEdges misledEdges = new MisledEdges();
 
@@ -87,8 +97,14 @@ public final class WrongClocksLeaveNoTrace extends Checker {
             case Event.ClockHoursWrong(var wrong) -> {
                 isWrong = wrong;
                 isCorrected = !wrong;
+                outvoted.removeIf(at -> wrong || !areStopped || !alone.contains(at));
                 areStopped = false;
-                outvoted.clear();
+                jumped.clear();
+            }
+            case Event.ClockJumped(var at, var by) when isWrong && !isPastSilence(at) -> {
+                if (jumped.merge(at, by, Duration::plus).abs().compareTo(MAX_DRIFT) > 0) {
+                    outvoted.add(at);
+                }
             }
             case Event.Started start -> {
                 heardRight.remove(start.at());
@@ -97,7 +113,7 @@ public final class WrongClocksLeaveNoTrace extends Checker {
                 }
             }
             case Event.Appended(var at, var tagged)
-                    when (isCorrected && !misledEdges.contains(at) || isPastSilence(at))
+                    when (isCorrected && !isExcused(at) || isPastSilence(at))
                             && tagged.first().replica().equals(at)
                             && !at.name().equals(StrongFact.GROUP_NAME) ->
                     hasRightTime(tagged.first(), tagged.time().instant());
@@ -116,7 +132,7 @@ public final class WrongClocksLeaveNoTrace extends Checker {
                                             .clocks()
                                             .ahead()
                                             .getOrDefault(measured.at(), Duration.ZERO)));
-            case Event.MomentsRead read when !isWrong && !misledEdges.contains(read.at()) ->
+            case Event.MomentsRead read when !isWrong && !isExcused(read.at()) ->
                     compare(read.at(), read);
             default -> {}
         }
@@ -138,11 +154,16 @@ public final class WrongClocksLeaveNoTrace extends Checker {
         }
         var right = heardRight.computeIfAbsent(at, _ -> new TreeSet<>());
         if (!isHoursApart(clock, now)) {
+            alone.remove(at);
+            if (!isWrong) {
+                outvoted.remove(at);
+            }
             if (Duration.between(clock, now).abs().compareTo(SURELY_RIGHT) < 0) {
                 right.add(from);
             }
         } else if (isWrong) {
             unread.add(at);
+            alone.add(at);
             if (clock.isBefore(now) || !right.contains(from)) {
                 outvoted.add(at);
             }
@@ -153,10 +174,13 @@ public final class WrongClocksLeaveNoTrace extends Checker {
         return Duration.between(one, other).abs().compareTo(MARGIN) >= 0;
     }
 
+    private boolean isExcused(ReplicaId at) {
+        return misledEdges.contains(at) || outvoted.contains(at);
+    }
+
     private boolean isPastSilence(ReplicaId at) {
         return areStopped
-                && !misledEdges.contains(at)
-                && !outvoted.contains(at)
+                && !isExcused(at)
                 && !unread.contains(at)
                 && micros > misled.getOrDefault(at, micros) + SILENCE_MICROS;
     }
