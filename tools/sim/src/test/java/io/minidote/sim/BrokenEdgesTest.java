@@ -63,7 +63,7 @@ class BrokenEdgesTest {
     void edgeThatStartsWithoutItsFloorIsNoticed() {
         checker("right time")
                 .in(with(Feature.EDGES, Feature.WRONG_CLOCKS))
-                .from(4)
+                .from(60)
                 .notices(
                         breakingEdges(real ->
                                 new Broken(real) {

@@ -94,7 +94,7 @@ class BrokenFailoverTest {
     void aMergeInPlaceCutsItsDrainShort() {
         checker("P15 failover")
                 .in(BrokenFailoverTest::withMergesInPlace)
-                .from(57)
+                .from(82)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

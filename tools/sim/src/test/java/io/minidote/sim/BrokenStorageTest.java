@@ -196,7 +196,7 @@ class BrokenStorageTest {
     @Test
     void aDiskThatIsLostOrPutBackGivesOutItsDotsAgain() {
         checker("one dot, one payload")
-                .from(85)
+                .from(109)
                 .notices(
                         new Subject.Maker() {
                             @Override

@@ -85,7 +85,7 @@ class BrokenStrongTest {
 
     @Test
     void lockIsRefusedWithoutAnEntry() {
-        SEARCH.from(8)
+        SEARCH.from(11)
                 .notices(
                         breaking(real ->
                                 new Broken(real) {

@@ -150,7 +150,7 @@ class BrokenValuesTest {
     @Test
     void whatLostIsListedAgain() {
         checker("each loss listed once")
-                .from(8)
+                .from(15)
                 .notices(
                         listing(lost ->
                                 lost.stream()
