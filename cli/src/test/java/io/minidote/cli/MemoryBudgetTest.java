@@ -76,6 +76,7 @@ class MemoryBudgetTest extends BudgetScenario {
 
     /// The first values lie in tables, and the later ones in the heap.
     @Test
+    @OnlyLong
     void freedMemoryServesOtherSizes() throws Exception {
         write(6_000, "a".repeat(20_000), 1);
         try (var client = connect()) {
@@ -262,6 +263,7 @@ class MemoryBudgetTest extends BudgetScenario {
 
     /// Each field leaves some KiB of garbage, partly among the old objects.
     @Test
+    @OnlyLong
     void expiringFieldsFillTheNodeUpToItsLimit() throws Exception {
         try (var client = node.connect(PATIENCE)) {
             Reply reply = new Reply.Number(1);
