@@ -2,7 +2,9 @@ package io.minidote.sim.checker;
 
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -15,10 +17,17 @@ final class MisledEdges {
     /// An earlier time must be reported for 2 s. The rest is for a slow clock.
     private static final long CONFIRMED_MICROS = 2_200_000;
 
+    /// Reports that differ by more don't confirm each other.
+    private static final Duration SAME = Duration.ofMillis(500);
+
+    private record Right(long since, Duration ahead) {}
+
     private final Set<String> edges = new TreeSet<>();
 
-    /// By the names of the misled edges, the arrival of the first right report since.
-    private final Map<String, Long> misled = new TreeMap<>();
+    private final Set<String> misled = new TreeSet<>();
+
+    /// By the names of the misled edges, the first of the right reports that show the same time.
+    private final Map<String, Right> firstRight = new TreeMap<>();
 
     /// The edges whose next step reads the confirmation.
     private final Set<String> confirmed = new TreeSet<>();
@@ -47,12 +56,18 @@ final class MisledEdges {
 
     private void heard(String edge, PeerMessage.TimeOfDay time) {
         if (WrongClocksLeaveNoTrace.isHoursApart(time.agreed().orElse(time.clock()), now)) {
-            misled.put(edge, Long.MAX_VALUE);
+            misled.add(edge);
+            firstRight.remove(edge);
             confirmed.remove(edge);
-        } else if (time.agreed().isPresent()
-                && misled.containsKey(edge)
-                && micros - misled.merge(edge, micros, Math::min) >= CONFIRMED_MICROS) {
-            confirmed.add(edge);
+        } else if (time.agreed().isPresent() && misled.contains(edge)) {
+            var steady = Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+            var ahead = Duration.between(steady, time.agreed().get());
+            var first = firstRight.get(edge);
+            if (first == null || first.ahead().minus(ahead).abs().compareTo(SAME) > 0) {
+                firstRight.put(edge, new Right(micros, ahead));
+            } else if (micros - first.since() >= CONFIRMED_MICROS) {
+                confirmed.add(edge);
+            }
         }
     }
 
@@ -61,6 +76,6 @@ final class MisledEdges {
     }
 
     boolean contains(ReplicaId replica) {
-        return misled.containsKey(replica.name());
+        return misled.contains(replica.name());
     }
 }

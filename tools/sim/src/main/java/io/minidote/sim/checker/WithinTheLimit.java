@@ -7,16 +7,17 @@ import io.minidote.limit.Allowance;
 import io.minidote.limit.Limit;
 import io.minidote.replica.Response;
 import io.minidote.state.Location;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 
 /// All replicas together allow at most the limit in each window.
 ///
 /// Looked at: the answers to clients. Two kinds don't count: those whose updates were lost with a
-/// disk or a forgotten replica, and those in a window that is repeated after a jump of the clocks.
+/// disk or a forgotten replica, and those in a window that is repeated after its removal. That
+/// needs a jump of the clocks, or a remover whose time is a whole window beyond its end.
 public final class WithinTheLimit extends Checker {
 
     /// @param name of the client's session
@@ -38,7 +39,10 @@ public final class WithinTheLimit extends Checker {
     private record Allowed(Limit.Window window, long cost, Dot update) {}
 
     private final List<Allowed> allowed = new ArrayList<>();
-    private final Set<Location> removed = new HashSet<>(); // never iterated
+
+    /// The timestamp of the first removal of each window.
+    private final Map<Location, Instant> removed = new HashMap<>(); // never iterated
+
     private boolean hasClockJumped;
 
     WithinTheLimit() {
@@ -52,7 +56,7 @@ public final class WithinTheLimit extends Checker {
             case Event.Appended(_, var tagged) -> {
                 for (var effect : tagged.payload().effects()) {
                     if (effect.key().bucket().equals(Limit.BUCKET) && effect.removes()) {
-                        removed.add(Location.of(effect.key()));
+                        removed.putIfAbsent(Location.of(effect.key()), tagged.time().instant());
                     }
                 }
             }
@@ -69,7 +73,7 @@ public final class WithinTheLimit extends Checker {
                                 .orElseThrow();
                 var window = new Limit.Window(client.limit, answer.window().toEpochMilli());
                 require(clock.get(at) > 0, "%s has allowed a request without an update", at);
-                if (!hasClockJumped || !removed.contains(window.location())) {
+                if (!isRepeated(window)) {
                     allowed.add(new Allowed(window, client.cost, new Dot(at, clock.get(at))));
                 }
             }
@@ -77,6 +81,13 @@ public final class WithinTheLimit extends Checker {
                     outcomes.forEach(outcome -> count(outcome.view().clock()));
             default -> {}
         }
+    }
+
+    private boolean isRepeated(Limit.Window window) {
+        var removal = removed.get(window.location());
+        return removal != null
+                && (hasClockJumped
+                        || removal.toEpochMilli() >= window.start() + 2 * window.limit().millis());
     }
 
     private void count(VectorClock kept) {
