@@ -7,6 +7,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,6 +17,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 @Tag("slow")
 class ClientLimitsTest extends OneDoor {
+
+    private final Queue<IOException> failedWrites = new ConcurrentLinkedQueue<>();
 
     @Test
     void unansweredRequestsAreLimitedAndThePeerIsHeldBack() throws Exception {
@@ -174,25 +178,29 @@ class ClientLimitsTest extends OneDoor {
 
     /// The limit may end a connection while its client still writes. The write may then block until
     /// the kernel drops the other end, so the test does not wait for it.
-    private static void inBackground(Writing writing) {
+    private void inBackground(Writing writing) {
         Thread.startVirtualThread(() -> {
             try {
                 writing.write();
-            } catch (IOException _) {
-                // The tests count the closed connections at the door.
+            } catch (IOException failed) {
+                failedWrites.add(failed);
             }
         });
     }
 
     /// Waits until a limit has closed this number of clients. Another one is served meanwhile.
-    private static void awaitClosed(RespClient other, String counter, int least)
+    private void awaitClosed(RespClient other, String counter, int least)
             throws IOException, InterruptedException {
         for (var i = 0; i < 2_000 && stat(other, "stats", counter) < least; i++) {
+            assertThat(other.ask("PING")).isEqualTo("+PONG");
             Thread.sleep(10);
         }
         assertThat(stat(other, "stats", counter))
                 .as("%s; the clients: %s", counter, other.ask("CLIENT", "LIST"))
                 .isGreaterThanOrEqualTo(least);
+        for (var failed : failedWrites) {
+            assertThat(failed).hasMessageMatching("Broken pipe|Connection reset.*");
+        }
     }
 
     private static final String CLOSED_FOR_INPUT = "input_limit_disconnections";
