@@ -32,7 +32,7 @@ import picocli.CommandLine.TypeConversionException;
             "Examples:",
             "  minidote simulate",
             "  minidote simulate --seed 100000065",
-            "  minidote simulate --seeds 100000000..100004999",
+            "  minidote simulate --seeds 100000000..100004999 --keep-going",
             "  minidote simulate --replicas 5 --steps 20000",
             "  minidote simulate --measure 3,10,30,100"
         })
@@ -89,6 +89,12 @@ public final class SimulateCommand implements PluginCommand {
             description =
                     "One seed, or a range with one run for each (default:" + " ${DEFAULT-VALUE}).")
     private Seeds seeds = new Seeds(SimulationOptions.DRAWN_FROM, SimulationOptions.DRAWN_FROM + 9);
+
+    @Option(
+            names = "--keep-going",
+            description =
+                    "Goes on past failures, and sums them up by promise. Exits with 1 if there were any.")
+    private boolean keepsGoing;
 
     @Option(
             names = "--replicas",
@@ -149,8 +155,13 @@ public final class SimulateCommand implements PluginCommand {
     }
 
     private ExitCode simulate() throws IOException {
-        var like = new SimulationOptions(seeds.first(), replicas, steps, faulty);
-        var held = Campaign.run(like, seeds.first(), seeds.last(), out());
+        var held =
+                Campaign.run(
+                        seed -> new SimulationOptions(seed, replicas, steps, faulty),
+                        seeds.first(),
+                        seeds.last(),
+                        keepsGoing,
+                        out());
         return held ? ExitCode.OK : ExitCode.FAILED;
     }
 

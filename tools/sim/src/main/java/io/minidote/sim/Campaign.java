@@ -1,70 +1,212 @@
 package io.minidote.sim;
 
+import io.minidote.sim.checker.Checkers;
 import java.io.IOException;
-import java.util.stream.LongStream;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /// Many runs, one for each seed. Runs are independent, so there are as many at a time as
-/// processors.
+/// processors. They are reported in the order of their seeds.
 public final class Campaign {
 
-    private static final int TOLD_EVERY = 1_000;
+    private static final int TOLD_EVERY = 100;
 
-    private Campaign() {}
+    /// Maximum number of runs that are begun or queued, and not reported.
+    private static final int AHEAD = 64;
 
-    /// Runs the seeds from `first` to `last`, and reports the progress. Stops at a failure, and
-    /// ends with the number of each event, and of the runs in which two features met.
+    /// Real time after which a single event counts as an endless loop.
+    private static final Duration LONGEST_EVENT = Duration.ofMinutes(2);
+
+    private final Subject.Maker maker;
+    private final Duration longestEvent;
+    private final boolean keepsGoing;
+    private final Appendable out;
+    private final Tally tally = new Tally();
+    private final Pairs pairs = new Pairs();
+
+    /// The seeds that have failed, by promise.
+    private final Map<String, List<Long>> failed = new TreeMap<>(Tally::inOrder);
+
+    private long held;
+    private long events;
+
+    Campaign(Subject.Maker maker, Duration longestEvent, boolean keepsGoing, Appendable out) {
+        this.maker = maker;
+        this.longestEvent = longestEvent;
+        this.keepsGoing = keepsGoing;
+        this.out = out;
+    }
+
+    /// Runs the seeds from `first` to `last`, and reports the progress. Ends with the number of
+    /// each event, the share of the runs that judged each promise, and the failures.
     ///
-    /// @param like the options of each run, except for the seed
+    /// @param keepsGoing false to stop at the first failure, with its whole report
     /// @return whether all promises held
-    public static boolean run(SimulationOptions like, long first, long last, Appendable out)
+    public static boolean run(
+            LongFunction<SimulationOptions> options,
+            long first,
+            long last,
+            boolean keepsGoing,
+            Appendable out)
             throws IOException {
-        var tally = new Tally();
-        var pairs = new Pairs();
-        var events = 0L;
-        for (var from = first; from <= last; from += TOLD_EVERY) {
-            var to = Math.min(from + TOLD_EVERY - 1, last);
-            var results =
-                    LongStream.rangeClosed(from, to)
-                            .parallel()
-                            .mapToObj(seed ->
-                                    Simulation.run(
-                                            new SimulationOptions(
-                                                    seed,
-                                                    like.replicas(),
-                                                    like.steps(),
-                                                    like.faulty())))
-                            .toList();
-            for (var result : results) {
-                tally.add(result.tally());
-                pairs.add(result);
-                events += result.events();
-                if (result.failure().isPresent()) {
+        return new Campaign(Subject::real, LONGEST_EVENT, keepsGoing, out)
+                .run(options, first, last);
+    }
+
+    boolean run(LongFunction<SimulationOptions> options, long first, long last) throws IOException {
+        var threads = Runtime.getRuntime().availableProcessors();
+        var pool =
+                new ThreadPoolExecutor(
+                        threads,
+                        Integer.MAX_VALUE,
+                        0,
+                        TimeUnit.SECONDS,
+                        new LinkedBlockingQueue<>(),
+                        Thread.ofPlatform().name("simulation-", 1).daemon().factory());
+        try {
+            var attempts = new ArrayDeque<Attempt>();
+            var seeds = last - first + 1;
+            for (var done = 0L; done < seeds; done++) {
+                while (attempts.size() < Math.min(AHEAD, seeds - done)) {
+                    attempts.add(new Attempt(options.apply(first + done + attempts.size())));
+                    pool.execute(attempts.getLast().task);
+                }
+                var result = attempts.remove().await(pool);
+                if (result.failure().isPresent() && !keepsGoing) {
                     out.append(result.report());
-                    for (var other : results) {
-                        if (other.options().seed() > result.options().seed()
-                                && other.failure().isPresent()) {
-                            out.append(
-                                    "seed %d also broke %s%n"
-                                            .formatted(
-                                                    other.options().seed(),
-                                                    other.failure().get().promise()));
-                        }
-                    }
                     return false;
                 }
+                add(result);
+                if ((done + 1) % TOLD_EVERY == 0 && done + 1 < seeds) {
+                    printTotal();
+                }
             }
-            if (to < last) {
-                out.append("%,d seeds held, %,d events%n".formatted(to - first + 1, events));
-            }
+        } finally {
+            pool.shutdownNow();
         }
         tally.print(out);
         if (first < last) {
             pairs.print(out);
         }
-        var seeds = last - first + 1;
+        printFailures(options);
+        printTotal();
+        return failed.isEmpty();
+    }
+
+    private void add(SimulationResult result) throws IOException {
+        tally.add(result.tally());
+        pairs.add(result);
+        events += result.events();
+        if (result.failure().isEmpty()) {
+            held++;
+            return;
+        }
+        var failure = result.failure().get();
+        var seed = result.options().seed();
+        failed.computeIfAbsent(failure.promise(), _ -> new ArrayList<>()).add(seed);
+        out.append("seed %d broke %s: %s%n".formatted(seed, failure.promise(), failure.summary()));
+    }
+
+    private void printFailures(LongFunction<SimulationOptions> options) throws IOException {
+        for (var each : failed.entrySet()) {
+            var seeds = each.getValue();
+            out.append(
+                    "%s broke %s: %s%n  see the first again: %s%n"
+                            .formatted(
+                                    seeds(seeds.size()),
+                                    each.getKey(),
+                                    seeds.stream()
+                                            .map(String::valueOf)
+                                            .collect(Collectors.joining(" ")),
+                                    options.apply(seeds.getFirst()).command()));
+        }
+    }
+
+    private void printTotal() throws IOException {
+        var failures = failed.values().stream().mapToLong(List::size).sum();
         out.append(
-                "%,d %s held, %,d events%n"
-                        .formatted(seeds, seeds == 1 ? "seed" : "seeds", events));
-        return true;
+                "%s held, %s%,d events%n"
+                        .formatted(
+                                seeds(held),
+                                failures == 0 ? "" : "%,d failed, ".formatted(failures),
+                                events));
+    }
+
+    private static String seeds(long count) {
+        return "%,d %s".formatted(count, count == 1 ? "seed" : "seeds");
+    }
+
+    /// One run in a thread of the pool.
+    private final class Attempt {
+        private final SimulationOptions options;
+        private final FutureTask<SimulationResult> task = new FutureTask<>(this::run);
+        private volatile @Nullable Thread thread;
+        private volatile @Nullable Simulation simulation;
+
+        Attempt(SimulationOptions options) {
+            this.options = options;
+        }
+
+        private SimulationResult run() {
+            thread = Thread.currentThread();
+            var begun = new Simulation(options, maker, Checkers.all());
+            simulation = begun;
+            return begun.run();
+        }
+
+        SimulationResult await(ThreadPoolExecutor pool) throws InterruptedIOException {
+            for (var before = Long.MIN_VALUE; before != events(); ) {
+                before = events();
+                try {
+                    return task.get(longestEvent.toNanos(), TimeUnit.NANOSECONDS);
+                } catch (TimeoutException _) {
+                    // The run may only be long.
+                } catch (ExecutionException error) {
+                    return failure(
+                            SimulationResult.NO_PROMISE,
+                            error.getCause() == null ? error : error.getCause());
+                } catch (InterruptedException _) {
+                    Thread.currentThread().interrupt();
+                    throw new InterruptedIOException("the simulation was interrupted");
+                }
+            }
+            // No thread can be stopped, so another one takes its place.
+            pool.setCorePoolSize(pool.getCorePoolSize() + 1);
+            var endless = new IllegalStateException("event %d does not end".formatted(events()));
+            var running = thread;
+            if (running != null) {
+                endless.setStackTrace(running.getStackTrace());
+            }
+            return failure(SimulationResult.RUN_ENDS, endless);
+        }
+
+        private long events() {
+            var begun = simulation;
+            return begun == null ? 0 : begun.events();
+        }
+
+        private SimulationResult failure(String promise, Throwable cause) {
+            return new SimulationResult(
+                    options,
+                    new Tally(),
+                    Optional.of(SimulationResult.Failure.of(promise, cause, "")),
+                    0,
+                    events());
+        }
     }
 }

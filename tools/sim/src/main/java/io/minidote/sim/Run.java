@@ -63,8 +63,9 @@ final class Run {
     }
 
     void addChecks() {
-        checkers.stream()
-                .filter(checker -> hasFaultyMember || !checker.judgesFaultyMembers())
-                .forEach(tally::add);
+        tally.add(
+                checkers.stream()
+                        .filter(checker -> hasFaultyMember || !checker.judgesFaultyMembers())
+                        .toList());
     }
 }

@@ -1,5 +1,7 @@
 package io.minidote.sim;
 
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.atomic.AtomicLong;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.membership.Membership;
@@ -51,7 +53,11 @@ public final class Simulation {
     private static final int TAKERS = 4;
     private static final int FOLLOWERS = 3;
 
-    private static final String NO_PROMISE = "no promise, but";
+    /// Maximum virtual time for the faults that are still in progress after the last step.
+    private static final long LAST_FAULTS_MICROS = 300_000_000;
+
+    /// Maximum number of events at one virtual moment.
+    private static final int EVENTS_AT_ONCE = 200_000;
 
     private final SimulationOptions options;
     private final Run run;
@@ -72,9 +78,10 @@ public final class Simulation {
     private final TightMemory tightMemory;
     private final MovingClients movingClients;
     private final Years years;
-    private long events;
+    private final AtomicLong events = new AtomicLong();
+    private int eventsAtOnce;
 
-    private Simulation(SimulationOptions options, Subject.Maker maker, List<Checker> checkers) {
+    Simulation(SimulationOptions options, Subject.Maker maker, List<Checker> checkers) {
         this.options = options;
         var chance = new Chance(options.seed());
         var damage = new Chance(~options.seed());
@@ -175,23 +182,27 @@ public final class Simulation {
         return new Simulation(options, maker, checkers).run();
     }
 
-    private SimulationResult run() {
+    /// The number of events so far. Any thread may ask.
+    long events() {
+        return events.get();
+    }
+
+    SimulationResult run() {
         var failure = Optional.<SimulationResult.Failure>empty();
         try {
             live();
         } catch (PromiseBroken broken) {
             failure = Optional.of(failure(broken.promise(), broken));
-        } catch (RuntimeException broken) {
-            failure = Optional.of(failure(NO_PROMISE, broken));
+        } catch (RuntimeException | AssertionError | StackOverflowError broken) {
+            failure = Optional.of(failure(SimulationResult.NO_PROMISE, broken));
         }
         nodes.forEach(node -> DiskFaults.count(node.disk(), run.tally));
         run.addChecks();
-        return new SimulationResult(options, run.tally, failure, run.trace.hash(), events);
+        return new SimulationResult(options, run.tally, failure, run.trace.hash(), events());
     }
 
-    private SimulationResult.Failure failure(String promise, RuntimeException broken) {
-        return new SimulationResult.Failure(
-                promise, String.valueOf(broken), run.trace.lastSteps(), broken);
+    private SimulationResult.Failure failure(String promise, Throwable broken) {
+        return SimulationResult.Failure.of(promise, broken, run.trace.lastSteps());
     }
 
     /// Stops all clients but the sessions.
@@ -244,22 +255,20 @@ public final class Simulation {
         chooseClients();
         var wrongClock = new WrongClock(run, nodes, network, sessions);
         var crashLoop = new CrashLoop(run, nodes, network, sessions);
-        while (events < run.setup.events(options.steps())
-                || wrongClock.isBusy()
-                || crashLoop.isBusy()) {
+        while (events() < run.setup.events(options.steps())) {
             next();
         }
+        finishFaults(() -> wrongClock.isBusy() || crashLoop.isBusy());
         run.isCalm = true;
         tightMemory.start();
         faultInjector.stop();
         stopClients();
         strongOperator.ifPresent(it -> it.stop(faultInjector.everyLinkWorks()));
-        while (wrongClock.isMajorityPending()) {
-            next();
-        }
+        finishFaults(wrongClock::isMajorityPending);
         sessions.forEach(Session::stop);
         awaitQuiet();
         tightMemory.stop();
+        run.tell(new Event.Healed(outcomes(), faultInjector.everyLinkWorks()));
         if (faultInjector.everyLinkWorks()
                 && Years.hasCalmVisits(run.setup)
                 && nodes.size() > 1
@@ -405,9 +414,25 @@ public final class Simulation {
         }
     }
 
+    private void finishFaults(BooleanSupplier isBusy) {
+        var until = run.agenda.micros() + LAST_FAULTS_MICROS;
+        while (isBusy.getAsBoolean()) {
+            if (run.agenda.micros() > until) {
+                throw new PromiseBroken(SimulationResult.RUN_ENDS, "the last fault does not end");
+            }
+            next();
+        }
+    }
+
     private void next() {
-        events++;
+        var before = run.agenda.micros();
+        events.incrementAndGet();
         run.agenda.next();
+        eventsAtOnce = run.agenda.micros() == before ? eventsAtOnce + 1 : 0;
+        if (eventsAtOnce == EVENTS_AT_ONCE) {
+            throw new PromiseBroken(
+                    SimulationResult.RUN_ENDS, "the time stands still at %d µs".formatted(before));
+        }
     }
 
     private void nextFew() {

@@ -17,6 +17,12 @@ public final class Tally {
     /// By promise, in the order of the promises' numbers.
     private final Map<String, Long> checks = new TreeMap<>(Tally::inOrder);
 
+    /// By promise, the number of runs with a check, and of those among them without an excuse.
+    private final Map<String, Long> judged = new TreeMap<>();
+
+    private final Map<String, Long> judgedInFull = new TreeMap<>();
+    private long runs;
+
     public Tally() {
         for (var count : Count.values()) {
             counts.put(count, 0L);
@@ -40,11 +46,23 @@ public final class Tally {
         counts.merge(count, times, Long::sum);
     }
 
-    void add(Checker checker) {
-        checks.merge(checker.promise(), checker.checks(), Long::sum);
+    /// Adds the checks of one run.
+    void add(List<Checker> checkers) {
+        runs++;
+        for (var checker : checkers) {
+            checks.merge(checker.promise(), checker.checks(), Long::sum);
+            if (checker.checks() > 0) {
+                judged.merge(checker.promise(), 1L, Long::sum);
+                judgedInFull.merge(checker.promise(), checker.hasExcused() ? 0L : 1L, Long::sum);
+            }
+        }
     }
 
     public void add(Tally other) {
+        runs += other.runs;
+        other.judged.forEach((promise, times) -> judged.merge(promise, times, Long::sum));
+        other.judgedInFull.forEach(
+                (promise, times) -> judgedInFull.merge(promise, times, Long::sum));
         other.counts.forEach(this::add);
         other.checks.forEach((promise, times) -> checks.merge(promise, times, Long::sum));
     }
@@ -70,15 +88,27 @@ public final class Tally {
             out.append("%12d  %s%n".formatted(count.getValue(), words(count.getKey())));
         }
         for (var check : checks.entrySet()) {
-            out.append("%12d  checks of %s%n".formatted(check.getValue(), check.getKey()));
+            var promise = check.getKey();
+            out.append(
+                    "%12d  checks of %-34s judged in %3d %% of the runs, without an excuse in %3d %%%n"
+                            .formatted(
+                                    check.getValue(),
+                                    promise,
+                                    percent(judged, promise),
+                                    percent(judgedInFull, promise)));
         }
+    }
+
+    /// Rounds down, so 100 means every run.
+    private long percent(Map<String, Long> counted, String promise) {
+        return 100 * counted.getOrDefault(promise, 0L) / runs;
     }
 
     private static String words(Count count) {
         return count.name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 
-    private static int inOrder(String one, String other) {
+    static int inOrder(String one, String other) {
         var order = Integer.compare(number(one), number(other));
         return order != 0 ? order : one.compareTo(other);
     }

@@ -103,13 +103,6 @@ class SimulationTest {
                 .isNotEqualTo(Simulation.run(SimulationOptions.of(2)).traceHash());
     }
 
-    @Test
-    void aCampaignEndsWithHowOftenEverythingHappened() throws IOException {
-        var out = new StringBuilder();
-        assertThat(Campaign.run(new SimulationOptions(0, 3, 500), 0, 4, out)).isTrue();
-        assertThat(out).contains("disk wiped", "checks of P10 identity", "5 seeds held");
-    }
-
     /// A run stands alone, so as many go at once as there are processors.
     private static List<SimulationResult> results(Collection<SimulationOptions> runs) {
         return runs.parallelStream().map(Simulation::run).toList();

@@ -9,6 +9,7 @@ public abstract class Checker {
 
     private final String promise;
     private long checks;
+    private boolean hasExcused;
 
     /// @param promise its number and its word, as in docs/consistency.md: `P1 causal`
     protected Checker(String promise) {
@@ -24,6 +25,11 @@ public abstract class Checker {
         return checks;
     }
 
+    /// Whether it has let something pass that it would report without a fault or a stated limit.
+    public final boolean hasExcused() {
+        return hasExcused;
+    }
+
     public abstract void on(Event event);
 
     /// Whether its promise also holds while a member is faulty.
@@ -35,6 +41,14 @@ public abstract class Checker {
     protected final void check(boolean holds, String message, Object... values) {
         checks++;
         require(holds, message, values);
+    }
+
+    /// Counts an excuse, as in `check(holds || excused(hasCause), …)`.
+    ///
+    /// @return its argument
+    protected final boolean excused(boolean applies) {
+        hasExcused |= applies;
+        return applies;
     }
 
     /// Like [#check], for what is looked at too often to count.

@@ -320,6 +320,15 @@ public sealed interface Event {
     record Pruned(ReplicaId at, long bytes, long most, long heldBack, long retention)
             implements Event {}
 
+    /// The faults have stopped, and the cluster is quiet. No member has been asked to leave since.
+    ///
+    /// @param everyLink as in [Ended]
+    record Healed(List<Outcome> outcomes, boolean everyLink) implements Event {
+        public Healed {
+            outcomes = List.copyOf(outcomes);
+        }
+    }
+
     /// The run is over: faults have stopped long ago.
     ///
     /// @param everyLink whether all links work, rather than just enough for all nodes to receive

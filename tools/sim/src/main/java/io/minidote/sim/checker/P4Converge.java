@@ -16,7 +16,7 @@ import java.util.SortedMap;
 /// they call stable.
 ///
 /// Looked at: whenever a replica was inspected, the latest views of the others with the same clock,
-/// and all replicas in the end.
+/// and all replicas after the faults and in the end.
 final class P4Converge extends Checker {
 
     private static final int KEPT = 6;
@@ -39,6 +39,8 @@ final class P4Converge extends Checker {
         switch (event) {
             case Event.Answered(var at, _, Response.Inspected _, var published) ->
                     compare(at, published);
+            case Event.Healed(var outcomes, _) ->
+                    outcomes.forEach(outcome -> compare(outcome.at(), outcome.view()));
             case Event.Ended(var outcomes, _) ->
                     outcomes.forEach(outcome -> compare(outcome.at(), outcome.view()));
             default -> {}
