@@ -80,7 +80,10 @@ public enum Capability {
     /// Short forms of greetings that are nearly the same as earlier ones.
     REPEATS(7),
     /// Members that dial out only, and have no vote.
-    EDGES(7);
+    EDGES(7),
+
+    /// A batch of updates names the run of the update before it.
+    CHAINED_BATCHES(8);
 
     private final int level;
 

@@ -10,6 +10,9 @@ public enum Release {
     /// clocks: an announcement is a transaction like any other.
     ASSUMED,
 
+    /// It behaves like a member of the release with format level 7. For the simulator.
+    LEVEL_SEVEN,
+
     /// It behaves like a member of the release with format level 6. For the simulator.
     LEVEL_SIX,
 
@@ -35,6 +38,7 @@ public enum Release {
     public int level() {
         return switch (this) {
             case ANNOUNCED, ASSUMED -> Upgrade.LEVEL;
+            case LEVEL_SEVEN -> 7;
             case LEVEL_SIX -> 6;
             case LEVEL_FIVE -> 5;
             case LEVEL_FOUR -> 4;

@@ -32,6 +32,7 @@ final class Network {
     private static final int FIRST_MESSAGE_OF_LEVEL_FIVE = 70;
     private static final int FIRST_MESSAGE_OF_LEVEL_SIX = 90;
     private static final int FIRST_MESSAGE_OF_LEVEL_SEVEN = 100;
+    private static final int FIRST_MESSAGE_OF_LEVEL_EIGHT = 130;
 
     /// One direction of a link.
     private static final class Direction {
@@ -274,12 +275,13 @@ final class Network {
     /// Whether the release of a node can't decode a message. Its number is the last byte of a
     /// message without fields.
     private static boolean isUnknownTo(SimulatedNode node, Envelope envelope, Bytes message) {
-        if (node.release().level() > Release.LEVEL_SIX.level()) {
+        if (node.release().level() > Release.LEVEL_SEVEN.level()) {
             return false;
         }
         var empty = new Envelope(envelope.from(), envelope.cluster(), new PeerMessage.Accused());
         return Byte.toUnsignedInt(message.toArray()[PeerCodec.write(empty).length() - 1])
                 >= switch (node.release()) {
+                    case LEVEL_SEVEN -> FIRST_MESSAGE_OF_LEVEL_EIGHT;
                     case LEVEL_SIX -> FIRST_MESSAGE_OF_LEVEL_SEVEN;
                     case LEVEL_FIVE -> FIRST_MESSAGE_OF_LEVEL_SIX;
                     default -> FIRST_MESSAGE_OF_LEVEL_FIVE;
