@@ -79,6 +79,9 @@ module io.minidote.core {
             io.minidote.search,
             io.minidote.sim,
             io.minidote.torture;
+    exports io.minidote.life to
+            io.minidote.node,
+            io.minidote.sim;
     exports io.minidote.membership to
             io.minidote.cli,
             io.minidote.doors,

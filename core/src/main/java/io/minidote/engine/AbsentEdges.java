@@ -4,6 +4,7 @@ import io.minidote.base.Durations;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Work;
 import io.minidote.membership.EdgeAbsences;
 import io.minidote.transaction.Transaction;
 import java.time.Duration;
@@ -50,7 +51,7 @@ final class AbsentEdges {
         var passed = Duration.between(looked, context.time.steady());
         looked = context.time.steady();
         nextLook = looked.plus(context.time.greetings(1));
-        if (context.lifecycle.isActive()) {
+        if (context.may(Work.MAINTAIN)) {
             var isCounting = isCounting();
             endAbsences(isCounting);
             if (isCounting) {

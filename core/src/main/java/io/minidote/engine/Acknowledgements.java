@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.life.Work;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import java.util.ArrayList;
@@ -53,8 +54,8 @@ final class Acknowledgements {
     void add(Input.Acknowledge request) {
         var most = context.settings.waitingRequests();
         var have = have(reports(), request);
-        if (!context.lifecycle.serves()) {
-            context.reply(request.id(), new Response.Loading(context.lifecycle.progress()));
+        if (!context.may(Work.SERVE)) {
+            context.reply(request.id(), context.loading());
         } else if (have >= request.members() || isLate(request)) {
             answer(request, have);
         } else if (waiting() >= most) {

@@ -95,7 +95,7 @@ final class ChainReports {
     /// The copy of a disk starts over by itself, so the [IdentityCheck] comes first.
     private boolean isCompared(ReplicaId peer) {
         return context.membership().remains(peer)
-                && !context.lifecycle.hasEnded()
+                && !context.life.hasEnded()
                 && !context.compares(peer);
     }
 

@@ -5,6 +5,8 @@ import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.ExpiryIndex;
+import io.minidote.life.Obstacle;
+import io.minidote.life.Work;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -88,7 +90,7 @@ final class ClientRequests {
 
     /// @param update one or several
     void update(Input.SessionRequest update) {
-        if (!takesUpdates() && context.lifecycle.isReadable()) {
+        if (!takesUpdates() && context.may(Work.TAKE_REQUESTS)) {
             hold(update);
         } else {
             run(update);
@@ -108,9 +110,7 @@ final class ClientRequests {
     }
 
     private boolean takesUpdates() {
-        return context.lifecycle.serves()
-                && !context.lifecycle.isCatchingUp()
-                && !context.copies.isStarting();
+        return context.may(Work.WRITE) && !context.copies.isStarting();
     }
 
     /// The members are comparing what they have of this replica or have yet to connect, or it
@@ -118,7 +118,7 @@ final class ClientRequests {
     private void hold(Input.SessionRequest request) {
         if (waiting() < context.settings.waitingRequests()) {
             undecided.add(request);
-        } else if (context.lifecycle.serves() && !context.lifecycle.isCatchingUp()) {
+        } else if (context.may(Work.WRITE)) {
             context.copies.endStart();
             decide();
             run(request);
@@ -136,7 +136,7 @@ final class ClientRequests {
 
     /// A request that is about what readers see.
     void await(Input.SessionRequest request) {
-        if (context.lifecycle.isCatchingUp() && context.lifecycle.isReadable()) {
+        if (context.life.isCatchingUp() && context.may(Work.TAKE_REQUESTS)) {
             hold(request);
         } else {
             run(request);
@@ -160,8 +160,8 @@ final class ClientRequests {
     private boolean admit(Input.SessionRequest request) {
         var issued = context.delivered().get(context.self);
         var own = request.atLeast().get(context.self);
-        if (!context.lifecycle.isReadable() || !context.lifecycle.serves() && own > issued) {
-            context.reply(request.id(), new Response.Loading(context.lifecycle.progress()));
+        if (!context.may(Work.TAKE_REQUESTS) || !context.may(Work.SERVE) && own > issued) {
+            context.reply(request.id(), context.loading());
         } else if (own > issued) {
             // No clock handed out here has this entry, so waiting for it would never end.
             context.reply(
@@ -252,8 +252,8 @@ final class ClientRequests {
             return;
         }
         var transaction = open.remove(commit.transaction());
-        if (!context.lifecycle.serves()) {
-            context.reply(commit.id(), new Response.Loading(context.lifecycle.progress()));
+        if (!context.may(Work.SERVE)) {
+            context.reply(commit.id(), context.loading());
         } else if (transaction != null) {
             writer.commit(commit, transaction.view());
             if (context.stepLimit.isPostponed(commit.id())) {
@@ -288,7 +288,7 @@ final class ClientRequests {
 
     /// Continues the requests whose clock the working state covers by now.
     void afterDelivery() {
-        if (context.lifecycle.hasEnded()) {
+        if (context.life.hasEnded()) {
             return; // not one more dot of this identity; whoever waits is answered by its successor
         }
         waitingForDelivered.ready(context.delivered()).forEach(this::proceed);
@@ -296,7 +296,7 @@ final class ClientRequests {
 
     /// Continues the requests whose clock the published view covers by now.
     void afterPublish() {
-        if (!context.lifecycle.hasEnded() && !context.lifecycle.hasAnnouncedLeave()) {
+        if (!context.life.hasEnded() && !context.life.hasAnnouncedLeave()) {
             waitingForPublished.ready(context.published().clock()).forEach(this::proceed);
         }
         context.hasOldView =
@@ -349,17 +349,20 @@ final class ClientRequests {
     private void endLateHolds() {
         var now = context.time.now();
         while (!undecided.isEmpty()
-                && context.lifecycle.serves()
-                && !failover.isStarting()
+                && hasStarted()
                 && !undecided.element().deadline().isAfter(now)) {
             run(undecided.remove());
         }
-        if (context.lifecycle.serves() && !failover.isStarting()) {
+        if (hasStarted()) {
             return;
         }
         var late = undecided.stream().filter(each -> !each.deadline().isAfter(now)).toList();
         undecided.removeIf(each -> !each.deadline().isAfter(now));
         late.forEach(each -> context.reply(each.id(), new Response.Loading(failover.progress())));
+    }
+
+    private boolean hasStarted() {
+        return context.may(Work.SERVE) && !context.life.permits().has(Obstacle.STARTING);
     }
 
     void tick() {

@@ -18,6 +18,7 @@ import io.minidote.comparison.HashJob;
 import io.minidote.comparison.Respondent;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.execution.Parts;
+import io.minidote.life.Work;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Response;
@@ -110,8 +111,8 @@ final class ComparisonHandler implements Comparison.Host, Respondent.Host {
     }
 
     private Optional<String> obstacle() {
-        if (!context.lifecycle.serves()) {
-            return Optional.of("this replica does not serve yet: " + context.lifecycle.progress());
+        if (!context.may(Work.SERVE)) {
+            return Optional.of("this replica does not serve yet: " + context.progress());
         }
         if (context.membership().remaining().size() == 1) {
             return Optional.of("there is no other member to compare with");

@@ -15,6 +15,7 @@ import io.minidote.engine.write.Writer;
 import io.minidote.execution.Expired;
 import io.minidote.execution.ExpiryIndex;
 import io.minidote.execution.NewNames;
+import io.minidote.life.Work;
 import io.minidote.state.ExpiryFront;
 import io.minidote.state.ExpiryHold;
 import io.minidote.state.Location;
@@ -175,9 +176,7 @@ final class ExpiryCollector implements ExpiredKeys {
             return;
         }
         look();
-        if (context.lifecycle.isComplete()
-                && !context.lifecycle.hasEnded()
-                && !context.lifecycle.isLeaving()) {
+        if (context.may(Work.DECIDE)) {
             // Removals keep up with the updates since the last tick, which may all create keys that
             // expire.
             var rounds = Math.min(MOST_ROUNDS, 1 + recent / context.settings.expiring().keys());
@@ -413,9 +412,7 @@ final class ExpiryCollector implements ExpiredKeys {
             var head = context.broadcast.head(group);
             undeliverable = head.after().with(group, head.counter());
         }
-        if (known.covers(context.delivered())
-                && context.lifecycle.serves()
-                && !context.lifecycle.isLeaving()) {
+        if (known.covers(context.delivered()) && context.may(Work.MAINTAIN)) {
             var _ = writer.issue(new Transaction.Changes(List.of()));
         }
     }

@@ -2,6 +2,7 @@ package io.minidote.engine;
 
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Work;
 import io.minidote.membership.Bans;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.Input;
@@ -54,8 +55,8 @@ final class Expulsions {
     }
 
     Response expel(Input.Expel request) {
-        if (!context.lifecycle.isActive()) {
-            return new Response.Loading(context.lifecycle.progress());
+        if (!context.may(Work.MAINTAIN)) {
+            return context.loading();
         }
         var membership = context.membership();
         var replica =
@@ -111,7 +112,7 @@ final class Expulsions {
     /// Begins to forget the members with expelled names.
     void step() {
         read();
-        if (expelled.isEmpty() || context.settings.isEdge() || !context.lifecycle.isActive()) {
+        if (expelled.isEmpty() || context.settings.isEdge() || !context.may(Work.MAINTAIN)) {
             return;
         }
         for (var member : context.membership().remaining()) {

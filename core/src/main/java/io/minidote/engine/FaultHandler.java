@@ -32,7 +32,7 @@ final class FaultHandler {
         switch (input) {
             case Input.Expel request -> context.reply(request.id(), expulsions.expel(request));
             case Input.Ban(var bans) -> expulsions.configure(bans);
-            case Input.Expelled(var isExpelled) -> context.lifecycle.expelled(isExpelled);
+            case Input.Expelled(var isExpelled) -> context.life.expelled(isExpelled);
             case Input.Hold(var held) -> heldOrigins.hold(held);
             case Input.Poison(var key) -> heldOrigins.poison(key);
         }

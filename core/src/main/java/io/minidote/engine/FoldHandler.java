@@ -6,6 +6,7 @@ import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.FoldPass;
+import io.minidote.life.Work;
 import io.minidote.membership.Member;
 import java.time.Duration;
 import java.time.Instant;
@@ -46,7 +47,7 @@ final class FoldHandler {
 
     void step() {
         var retired = context.membership().retired().size();
-        if (retired == 0 || context.lifecycle.hasEnded()) {
+        if (retired == 0 || context.life.hasEnded()) {
             return; // nearly always
         }
         if (merges != context.state.merges()) {
@@ -86,7 +87,7 @@ final class FoldHandler {
                                 .due(context.membership(), context.stability.stable())
                         : List.<ReplicaId>of();
         if (due.isEmpty()
-                || !context.lifecycle.isActive()
+                || !context.may(Work.MAINTAIN)
                 || context.settings.isEdge()
                 || context.turn() > 0) {
             return;

@@ -7,6 +7,7 @@ import io.minidote.crdt.AddWinsSet;
 import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Work;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.RunRecords;
 import io.minidote.transaction.Effect;
@@ -40,7 +41,7 @@ final class IdentityHandler {
     ///
     /// @param atMost how long the members are waited for if none is reachable
     void begin(Duration atMost) {
-        if (context.lifecycle.isComplete()) {
+        if (context.life.isComplete()) {
             var others = new TreeSet<>(context.membership().remaining());
             others.remove(context.self);
             if (context.settings.isEdge()) {
@@ -59,7 +60,7 @@ final class IdentityHandler {
     /// Announces that this replica has begun a run, before its first update in that run.
     void announceRun() {
         if (!context.identityCheck.isRunUnannounced()
-                || !context.lifecycle.serves()
+                || !context.may(Work.SERVE)
                 || !context.state.isUpgraded()
                 || !context.membership().remains(context.self)) {
             return;
@@ -87,7 +88,7 @@ final class IdentityHandler {
         if (copy != null
                 && (context.uplink().isPresent()
                         || context.joinDecision.hearsUnknownHub(context.membership()))) {
-            context.lifecycle.startOver(copy.why(), OptionalLong.of(copy.common()));
+            context.life.startOver(copy.why(), OptionalLong.of(copy.common()));
         }
         removeRecords();
     }
@@ -102,7 +103,7 @@ final class IdentityHandler {
         var stable = context.stability.stable().get(context.self);
         if (stable == keptAt
                 || context.state.get(key).size() <= RunHistory.MOST
-                || !context.lifecycle.isActive()
+                || !context.may(Work.MAINTAIN)
                 || context.identityCheck.isRunUnannounced()) {
             return;
         }
@@ -125,7 +126,7 @@ final class IdentityHandler {
     ///   data, and continues as a new replica.
     void compare(ReplicaId member, PeerMessage.RunsKnown theirs) {
         if (!theirs.of().equals(context.self)
-                || context.lifecycle.hasEnded()
+                || context.life.hasEnded()
                 || !context.identityCheck.isUncompared(member) && accusations.isEmpty()) {
             return;
         }
@@ -150,7 +151,7 @@ final class IdentityHandler {
             context.identityCheck.passed(
                     member, context.membership().isEdge(member), context.time.steady());
             context.meet(member, VectorClock.EMPTY.with(context.self, theirs.count()));
-            if (context.lifecycle.isComplete() && context.delivered().total() < theirs.reported()) {
+            if (context.life.isComplete() && context.delivered().total() < theirs.reported()) {
                 context.endCopy(
                         "%s has reported %d updates to %s, but here only %d are known"
                                 .formatted(
@@ -179,7 +180,7 @@ final class IdentityHandler {
     /// has compared without finding the fork, the edge is forgotten, and repeats its own updates.
     private void overrule(ReplicaId edge) {
         var membership = context.membership();
-        if (context.lifecycle.isActive()
+        if (context.may(Work.MAINTAIN)
                 && membership.remains(edge)
                 && accusations.isEmpty()
                 && context.removalDecision.hasListened()

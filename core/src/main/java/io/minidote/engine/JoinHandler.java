@@ -9,6 +9,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Work;
 import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
 import io.minidote.transaction.Transaction;
@@ -56,11 +57,11 @@ final class JoinHandler {
     /// A view has been published. Peers may wait for this replica's progress, so they are told at
     /// once.
     void afterPublish() {
-        if (context.lifecycle.published()) {
+        if (context.life.follow(context.published().membership())) {
             peerReports.greetAll();
             var admitted = context.published().membership().role(context.self);
-            if (context.lifecycle.isComplete() && !admitted.equals(context.settings.role())) {
-                context.lifecycle.renew("%s was admitted as %s".formatted(context.self, admitted));
+            if (context.life.isComplete() && !admitted.equals(context.settings.role())) {
+                context.life.renew("%s was admitted as %s".formatted(context.self, admitted));
             }
         }
     }
@@ -71,8 +72,8 @@ final class JoinHandler {
             awaitsTime = false;
             nextStep = context.time.steady();
         }
-        if (!context.lifecycle.isComplete()
-                && !context.lifecycle.hasEnded()
+        if (!context.life.isComplete()
+                && !context.life.hasEnded()
                 && !context.time.steady().isBefore(nextStep)) {
             nextStep = context.time.steady().plus(context.settings.limits().helloEvery());
             step();
@@ -80,27 +81,26 @@ final class JoinHandler {
     }
 
     private void step() {
-        if (context.lifecycle.phaseOf(context.membership()) != context.lifecycle.phase()) {
+        if (context.life.phaseOf(context.membership()) != context.life.phase()) {
             return; // this replica's founding or join is not on disk yet
         }
         switch (context.joinDecision.step(
-                context.lifecycle.phase(),
+                context.life.phase(),
                 context.delivered(),
                 context.membership(),
                 context.stateFetcher.takesState(),
                 context.time.steady())) {
-            case JoinDecision.Step.Wait(var why) -> context.lifecycle.progress(why);
+            case JoinDecision.Step.Wait(var why) -> context.life.step(why);
             case JoinDecision.Step.FoundCluster() -> {
-                context.lifecycle.progress("founding the cluster");
+                context.life.step("founding the cluster");
                 var _ = writer.issue(new Transaction.Founded(context.settings.freshCluster()));
             }
             case JoinDecision.Step.Ask(var member) -> {
-                context.lifecycle.progress(
-                        context.joinDecision.refusal().orElse("joining the cluster"));
+                context.life.step(context.joinDecision.refusal().orElse("joining the cluster"));
                 askToJoin(member);
             }
             case JoinDecision.Step.JoinAlone() -> {
-                context.lifecycle.progress("going on with what is here");
+                context.life.step("going on with what is here");
                 var _ = writer.issue(new Transaction.Joined(context.self, context.delivered()));
             }
         }
@@ -119,7 +119,7 @@ final class JoinHandler {
                             context.published().clock(), context.settings.role()));
         });
         awaitsTime = lacksTime();
-        if (context.lifecycle.phase() == Phase.EMPTY && !awaitsTime) {
+        if (context.life.phase() == Phase.EMPTY && !awaitsTime) {
             fetcher.begin(member);
         }
     }
@@ -157,11 +157,7 @@ final class JoinHandler {
     ///
     /// @param brings its clock
     void join(ReplicaId replica, VectorClock brings, Role role) {
-        if (context.settings.isEdge()
-                || !context.lifecycle.isComplete()
-                || context.lifecycle.hasEnded()
-                || context.lifecycle.isExpelled()
-                || context.lifecycle.isLeaving()) {
+        if (context.settings.isEdge() || !context.may(Work.ADMIT)) {
             return;
         }
         if (role.isEdge()) {
@@ -236,10 +232,10 @@ final class JoinHandler {
     /// that the new replica lacks. Both may lack the other's join, each in need of the other's
     /// state.
     boolean mayServe(ReplicaId asker) {
-        return !context.lifecycle.hasEnded()
-                && (context.lifecycle.isComplete()
+        return !context.life.hasEnded()
+                && (context.life.isComplete()
                         ? context.membership().contains(asker)
                                 || context.joinDecision.isComplete(asker)
-                        : context.lifecycle.phase() == Phase.JOINING);
+                        : context.life.phase() == Phase.JOINING);
     }
 }

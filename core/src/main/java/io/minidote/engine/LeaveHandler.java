@@ -1,9 +1,10 @@
 package io.minidote.engine;
 
 import io.minidote.clock.ReplicaId;
-import io.minidote.engine.context.Leave;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Leave;
+import io.minidote.life.Work;
 import io.minidote.membership.LeaveTicket;
 import io.minidote.membership.RunHistory;
 import io.minidote.membership.Upgrade;
@@ -49,7 +50,7 @@ final class LeaveHandler {
 
     /// @param donors the members whose state this replica could fetch afterwards
     void rebuild(Input.Rebuild request, Set<ReplicaId> donors) {
-        if (context.lifecycle.isComplete() && donors.isEmpty()) {
+        if (context.life.isComplete() && donors.isEmpty()) {
             context.reply(
                     request.id(),
                     new Response.Refused(
@@ -60,16 +61,16 @@ final class LeaveHandler {
     }
 
     void leave(CallId id, Instant deadline, boolean rebuilds) {
-        if (!context.lifecycle.isComplete() || context.lifecycle.hasEnded()) {
-            context.reply(id, new Response.Loading(context.lifecycle.progress()));
-        } else if (context.lifecycle.isLeaving()) {
+        if (!context.life.isComplete() || context.life.hasEnded()) {
+            context.reply(id, context.loading());
+        } else if (context.life.isLeaving()) {
             context.reply(id, new Response.Refused("this replica is leaving already"));
         } else if (isLast()) {
             context.reply(id, new Response.Refused(lastMember()));
         } else {
             rightsHandler.beginLeave();
             ticket = Optional.empty();
-            context.lifecycle.beginLeave(new Leave(id, deadline, context.delivered(), rebuilds));
+            context.life.beginLeave(new Leave(id, deadline, context.delivered(), rebuilds));
         }
     }
 
@@ -85,23 +86,23 @@ final class LeaveHandler {
     }
 
     void step() {
-        if (context.lifecycle.isLeaving()) {
-            var leave = context.lifecycle.leave().get();
-            if (context.lifecycle.hasAnnouncedLeave()) {
+        if (context.life.isLeaving()) {
+            var leave = context.life.leave().get();
+            if (context.life.hasAnnouncedLeave()) {
                 awaitConfirmation(leave);
             } else {
                 prepare(leave);
             }
         }
-        if (mayHaveTicket && !context.lifecycle.isLeaving() && mayIssue()) {
+        if (mayHaveTicket && !context.life.isLeaving() && mayIssue()) {
             mayHaveTicket =
                     ticketOf(context.self).flatMap(it -> writer.issue(it.withdrawal())).isPresent();
         }
     }
 
     private boolean mayIssue() {
-        return context.lifecycle.leavesInTurn()
-                && context.lifecycle.serves()
+        return context.life.leavesInTurn()
+                && context.may(Work.SERVE)
                 && context.membership().remains(context.self);
     }
 
@@ -117,7 +118,7 @@ final class LeaveHandler {
         }
         var earlier = earlierMember();
         var obstacle = earlier.map(it -> it + " leaves first").or(() -> behind(leave));
-        if (obstacle.isEmpty() && ticket.isEmpty() && context.lifecycle.leavesInTurn()) {
+        if (obstacle.isEmpty() && ticket.isEmpty() && context.life.leavesInTurn()) {
             obstacle = Optional.of("it could not tell the members that it wants to leave");
         }
         leave.hasTurn = earlier.isEmpty() && (leave.hasTurn || obstacle.isEmpty());
@@ -179,7 +180,7 @@ final class LeaveHandler {
 
     private void stay(Leave leave, String why) {
         context.reply(leave.id, new Response.Refused("this replica stays: " + why));
-        context.lifecycle.cancelLeave();
+        context.life.cancelLeave();
     }
 
     // --- after the announcement, or after another member has forgotten this replica
@@ -193,17 +194,17 @@ final class LeaveHandler {
             var why = behind.get();
             context.reply(
                     leave.id, new Response.Refused("this replica comes back as a new one: " + why));
-            context.lifecycle.cancelLeave();
-            if (announced.isPresent() && !leave.rebuilds && context.lifecycle.leavesInTurn()) {
+            context.life.cancelLeave();
+            if (announced.isPresent() && !leave.rebuilds && context.life.leavesInTurn()) {
                 // The others may have left, too. Then this data must not be archived.
-                context.lifecycle.renew("no member has confirmed the leave of " + context.self);
+                context.life.renew("no member has confirmed the leave of " + context.self);
             }
         }
     }
 
     private boolean isConfirmedByOne(Leave leave) {
         var patience = context.time.greetings(ALL_CONFIRM_WITHIN);
-        return context.lifecycle.leavesInTurn()
+        return context.life.leavesInTurn()
                 && announced
                         .filter(at ->
                                 isLate(leave) || context.time.steady().isAfter(at.plus(patience)))
@@ -219,7 +220,7 @@ final class LeaveHandler {
         } else {
             context.reply(leave.id, new Response.Left());
         }
-        context.lifecycle.left();
+        context.life.left();
     }
 
     private Optional<String> behind(Leave leave) {

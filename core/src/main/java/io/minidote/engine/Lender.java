@@ -5,6 +5,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Work;
 import io.minidote.limit.Demand;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Shareholder;
@@ -74,7 +75,7 @@ final class Lender {
             joined = context.delivered();
         }
         if (!demands.isEmpty()) {
-            if (context.lifecycle.serves() && !context.lifecycle.isLeaving()) {
+            if (context.may(Work.MAINTAIN)) {
                 var shareholder = shareholder();
                 writer.commitUnasked(
                         List.copyOf(demands),

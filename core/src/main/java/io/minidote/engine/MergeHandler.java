@@ -9,6 +9,7 @@ import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.Evictor;
 import io.minidote.execution.MergeRefused;
 import io.minidote.execution.StateMerge;
+import io.minidote.life.Work;
 import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
@@ -152,9 +153,9 @@ final class MergeHandler {
     }
 
     private boolean mayFetch(ReplicaId peer) {
-        return context.lifecycle.phase() != Phase.EMPTY
+        return context.life.phase() != Phase.EMPTY
                 && !faults.heldOrigins.contains(peer)
-                && !context.lifecycle.hasEnded();
+                && !context.life.hasEnded();
     }
 
     /// A peer's log no longer has the updates that are missing here. Its state has them, and so may
@@ -227,7 +228,7 @@ final class MergeHandler {
     }
 
     private boolean mayDraft() {
-        return context.lifecycle.isReadable() && Capability.DRAFTS.isIn(context.state.level());
+        return context.may(Work.TAKE_REQUESTS) && Capability.DRAFTS.isIn(context.state.level());
     }
 
     void drafted(long slice) {
@@ -250,7 +251,7 @@ final class MergeHandler {
         var objects = new ArrayList<Objects.Entry<?, ?, ?>>();
         var isComplete = true;
         try {
-            if (isFirst && !context.lifecycle.isReadable()) {
+            if (isFirst && !context.may(Work.TAKE_REQUESTS)) {
                 current.merge.all(context.delivered());
             } else {
                 current.merge.mayPass = context.shortage::mayPass;
@@ -278,8 +279,8 @@ final class MergeHandler {
     /// Whether a state has news that this replica may accept. Own events are no such news: they
     /// show that the disk was restored, and a merge would hide that from the check of identity.
     private boolean isWanted(View theirs, ReplicaId donor) {
-        return !context.lifecycle.hasEnded()
-                && !context.lifecycle.refusesPeers()
+        return !context.life.hasEnded()
+                && context.may(Work.ACCEPT_PEERS)
                 && !context.delivered().covers(theirs.clock())
                 && theirs.clock().get(context.self) <= context.delivered().get(context.self)
                 && mayTake(theirs, donor)
@@ -333,7 +334,7 @@ final class MergeHandler {
         }
         // The members could not fetch these events from the log, nor a state after the
         // announcement.
-        context.lifecycle.leave().ifPresent(leave -> leave.needed = context.delivered());
+        context.life.leave().ifPresent(leave -> leave.needed = context.delivered());
         context.directDependencies.merged();
         context.watches.merged(context.delivered());
         context.keyChangeFeed.merged();
@@ -370,7 +371,7 @@ final class MergeHandler {
         }
         var view = current.theirs.view();
         if (current.isWaiting()
-                && (context.lifecycle.isLeaving()
+                && (context.life.isLeaving()
                         || !isWanted(view, current.donor)
                         || startsOverAtCut(view)
                         || startsOverBy(view))) {
@@ -394,11 +395,10 @@ final class MergeHandler {
     private boolean startsOverAtCut(View theirs) {
         var together = context.membership().merge(theirs.membership());
         var clock = context.delivered().join(theirs.clock());
-        if (context.lifecycle.isLeaving() || together.cutOff(clock).isEmpty()) {
+        if (context.life.isLeaving() || together.cutOff(clock).isEmpty()) {
             return false;
         }
-        context.lifecycle.startOver(
-                context.removalDecision.whyStartOver(together, clock).orElseThrow());
+        context.life.startOver(context.removalDecision.whyStartOver(together, clock).orElseThrow());
         return true;
     }
 

@@ -6,6 +6,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.Evictor;
+import io.minidote.life.Work;
 import io.minidote.replica.Action;
 import io.minidote.replica.MergePlan;
 import io.minidote.state.Objects;
@@ -142,13 +143,13 @@ final class MergePause {
     }
 
     private void pause() {
-        context.lifecycle.pause("merging the state of %s in place".formatted(donor.name()));
+        context.life.pause(donor);
     }
 
     /// The clients of a replica that is cut off have no other one.
     private boolean servesAlone() {
         var hears = context.removalDecision.hears();
-        return context.lifecycle.isReadable()
+        return context.may(Work.TAKE_REQUESTS)
                 && (context.settings.isEdge()
                         ? hears.isEmpty()
                         : context.membership().hubs().size() > 1

@@ -4,6 +4,7 @@ import io.minidote.crdt.GrowOnlySet;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Work;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -123,8 +124,7 @@ final class MoveHandler {
     }
 
     private boolean mayConfirm(Move move) {
-        return context.lifecycle.serves()
-                && !context.lifecycle.isLeaving()
+        return context.may(Work.MAINTAIN)
                 && (move.takesWrites()
                         || !writer.roomQueue.has(Stage.ADMITTED)
                                 && !strong.hasRequests()

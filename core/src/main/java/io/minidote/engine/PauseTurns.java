@@ -4,6 +4,7 @@ import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.life.Work;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -89,10 +90,10 @@ final class PauseTurns {
     /// A replica that catches up needs its peers, and so do its clients. `start.catch-up` limits
     /// that wait. A joining replica has no such limit, so it agrees while it fetches a state.
     private boolean yieldsTo(ReplicaId member) {
-        return !context.lifecycle.hasEnded()
-                && !(context.lifecycle.isCatchingUp() && context.lifecycle.serves())
+        return !context.life.hasEnded()
+                && !(context.life.isCatchingUp() && context.may(Work.SERVE))
                 && (isWanted
                         ? goesFirst(member)
-                        : !context.lifecycle.isCatchingUp() || context.stateFetcher.isBusy());
+                        : !context.life.isCatchingUp() || context.stateFetcher.isBusy());
     }
 }

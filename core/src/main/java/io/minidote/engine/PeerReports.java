@@ -234,7 +234,7 @@ final class PeerReports {
         context.send(
                 peer,
                 new PeerMessage.Hello(
-                        context.lifecycle.phase(),
+                        context.life.phase(),
                         context.joinDecision.configured(),
                         abridged(context.published().clock(), peer),
                         addressee(peer),

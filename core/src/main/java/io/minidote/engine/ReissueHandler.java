@@ -13,6 +13,7 @@ import io.minidote.engine.write.Writer;
 import io.minidote.execution.ArchiveReplay;
 import io.minidote.execution.Parts;
 import io.minidote.execution.ReissueDraft;
+import io.minidote.life.Work;
 import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Input;
 import io.minidote.replica.ReissueResult;
@@ -64,8 +65,8 @@ final class ReissueHandler {
     }
 
     void reissue(Input.Reissue request) {
-        if (!context.lifecycle.serves() || context.lifecycle.isLeaving()) {
-            context.reply(request.id(), new Response.Loading(context.lifecycle.progress()));
+        if (!context.may(Work.MAINTAIN)) {
+            context.reply(request.id(), context.loading());
             return;
         }
         var updates = request.updates();

@@ -13,6 +13,7 @@ import io.minidote.engine.context.Outbox;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Evictor;
 import io.minidote.execution.Parts;
+import io.minidote.life.Work;
 import io.minidote.transaction.Transaction;
 import java.time.Instant;
 import java.util.Collection;
@@ -92,8 +93,7 @@ final class RemoteApplier {
 
     /// Whether neighbours can rely on this replica as an entry.
     boolean isAccepting() {
-        return !context.lifecycle.hasEnded()
-                && !context.lifecycle.isLeaving()
+        return context.may(Work.TAKE_DUTIES)
                 && !context.stateFetcher.isBusy()
                 && !lacksMemory()
                 && !context.time.steady().isBefore(logFullUntil);
@@ -187,8 +187,7 @@ final class RemoteApplier {
 
     boolean hasDeliverable() {
         return (context.broadcast.hasDeliverable() || briefs.isInterrupted())
-                && !context.lifecycle.refusesPeers()
-                && !context.lifecycle.isPaused();
+                && context.may(Work.ACCEPT_PEERS);
     }
 
     /// Continues with the transactions for which an earlier step had no time.
@@ -221,9 +220,7 @@ final class RemoteApplier {
     /// @return whether the frame was new, and is delivered or waits for others
     private boolean receive(ReplicaId from, Arrival<Transaction> arrival) {
         var frame = arrival.frame();
-        if (context.lifecycle.refusesPeers()
-                || context.lifecycle.isPaused()
-                || !mayTake(from, frame)) {
+        if (!context.may(Work.ACCEPT_PEERS) || !mayTake(from, frame)) {
             return false;
         }
         var bytes = frame.bytes().length();

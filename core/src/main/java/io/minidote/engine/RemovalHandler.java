@@ -8,6 +8,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Work;
 import io.minidote.membership.RemovalDecision;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
@@ -72,10 +73,8 @@ final class RemovalHandler {
     }
 
     void forget(Input.Forget request) {
-        if (!context.lifecycle.isComplete()
-                || context.lifecycle.hasEnded()
-                || context.lifecycle.isLeaving()) {
-            context.reply(request.id(), new Response.Loading(context.lifecycle.progress()));
+        if (!context.may(Work.DECIDE)) {
+            context.reply(request.id(), context.loading());
             return;
         }
         switch (judge(request)) {
@@ -118,22 +117,22 @@ final class RemovalHandler {
         readySince.keySet().retainAll(membership.leaving().keySet());
         membership.leaving().keySet().forEach(this::remove);
         membership.retired().keySet().forEach(this::remove);
-        if (context.lifecycle.hasEnded()) {
+        if (context.life.hasEnded()) {
             return;
         }
         leaveHandler.step();
         for (var admission : admissions) {
             RemovalDecision.tookTooMuch(admission.excused(), admission.donor(), context.delivered())
-                    .ifPresent(context.lifecycle::startOver);
+                    .ifPresent(context.life::startOver);
         }
         admissions.clear();
-        if (!context.lifecycle.isLeaving()) {
+        if (!context.life.isLeaving()) {
             removalDecision
                     .whyStartOver(context.membership(), context.delivered())
-                    .ifPresent(context.lifecycle::startOver);
+                    .ifPresent(context.life::startOver);
         }
         findUnknown();
-        while (!context.lifecycle.hasEnded() && !context.lifecycle.isLeaving()) {
+        while (context.may(Work.TAKE_DUTIES)) {
             var owed =
                     removalDecision
                             .owed(context.membership(), context.delivered())
@@ -223,9 +222,7 @@ final class RemovalHandler {
         var membership = context.membership();
         var remaining = new TreeSet<>(named);
         remaining.removeIf(membership::isEdge);
-        if (context.lifecycle.hasEnded()
-                || context.lifecycle.isLeaving()
-                || context.cluster() != envelope.cluster()) {
+        if (!context.may(Work.TAKE_DUTIES) || context.cluster() != envelope.cluster()) {
             return;
         }
         var mine = membership.hubs();
@@ -282,9 +279,9 @@ final class RemovalHandler {
                         && !context.membership().isOrWasEdge(forgotten);
         context.joinDecision.helloOfForgotten(forgotten, isElsewhere, context.time.steady());
         if (isElsewhere
-                && !context.lifecycle.hasEnded()
+                && !context.life.hasEnded()
                 && isOutnumberedBy(context.joinDecision.elsewhere())) {
-            context.lifecycle.startOver(
+            context.life.startOver(
                     "%s is complete, and its side has at least as many members as this one may still have"
                             .formatted(forgotten));
         }
@@ -294,7 +291,7 @@ final class RemovalHandler {
     /// side, and at most as many of them can exist as the other side has members. Then the other
     /// side is the cluster. Of several replicas with one name, only one can exist.
     private boolean isOutnumberedBy(int others) {
-        return context.lifecycle.phase() == Phase.JOINING
+        return context.life.phase() == Phase.JOINING
                 && left().stream().map(ReplicaId::name).distinct().count() <= others
                 && left().stream().noneMatch(context.joinDecision::hears);
     }
@@ -317,7 +314,7 @@ final class RemovalHandler {
                 membership.isEdge(context.self)
                         ? !membership.isOrWasEdge(peer)
                         : named.contains(context.self);
-        if (mayClaim && !context.lifecycle.hasEnded()) {
+        if (mayClaim && !context.life.hasEnded()) {
             if (membership.remains(peer)) {
                 named.add(peer);
             }

@@ -48,15 +48,15 @@ final class RemovalWait {
     ///
     /// @param remaining the members, as `peer` knows them
     void startOverWhenDue(ReplicaId peer, SortedSet<ReplicaId> remaining, String why) {
-        if (!context.lifecycle.isComplete() || remaining.contains(context.self) || !isSupported()) {
-            context.lifecycle.startOver(why);
+        if (!context.life.isComplete() || remaining.contains(context.self) || !isSupported()) {
+            context.life.startOver(why);
             return;
         }
         var now = context.time.steady();
         var first = verdict.map(Verdict::first).orElse(now);
         verdict = Optional.of(new Verdict(why, first, now));
         if (answers.isEmpty() && isOver(first, ANSWERING)) {
-            context.lifecycle.startOver(why);
+            context.life.startOver(why);
         } else {
             context.send(
                     peer.name(),
@@ -69,8 +69,8 @@ final class RemovalWait {
             return;
         }
         if (removal.requiredLevel() <= level() && (!removal.isOpen() || hasAllWrites(removal))) {
-            if (!context.lifecycle.isLeaving()) {
-                context.lifecycle.startOver(verdict.get().why());
+            if (!context.life.isLeaving()) {
+                context.life.startOver(verdict.get().why());
             }
         } else if (answers.size() < MOST_ANSWERS || answers.containsKey(member)) {
             answers.put(member, new Answer(removal, context.time.steady()));

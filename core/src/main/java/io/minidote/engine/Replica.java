@@ -16,6 +16,8 @@ import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.Parts;
+import io.minidote.life.Permits;
+import io.minidote.life.Work;
 import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
 import io.minidote.replica.Action;
@@ -516,21 +518,25 @@ public final class Replica {
         }
     }
 
+    /// The work that this replica may do after the latest step.
+    public Permits permits() {
+        return context.life.permits();
+    }
+
     /// Whether clients are served.
     public boolean serves() {
-        return context.lifecycle.serves();
+        return context.may(Work.SERVE);
     }
 
     /// Whether clients may read. Their updates are accepted, but may have to wait.
     public boolean isReadable() {
-        return context.lifecycle.isReadable() && !failover.isStarting();
+        return context.may(Work.OPEN_DOORS);
     }
 
     /// True if nothing is due within `soon` unless an input comes. Until then this replica need not
     /// be told the time.
     public boolean isIdle(Duration soon) {
-        return context.lifecycle.serves()
-                && !context.lifecycle.isLeaving()
+        return context.may(Work.MAINTAIN)
                 && context.membership().leaving().isEmpty()
                 && writer.roomQueue.isEmpty()
                 && context.outbox.isEmpty()
@@ -757,7 +763,7 @@ public final class Replica {
             mergeHandler.advancePause(failover);
         }
         if (mergeHandler.hasHandedOver()) {
-            clientRequests.endOpen(context.lifecycle.progress());
+            clientRequests.endOpen(context.progress());
         }
         context.outbox.endBatch();
     }
@@ -826,7 +832,7 @@ public final class Replica {
         return new Status(
                 context.self,
                 context.cluster(),
-                context.lifecycle.phase(),
+                context.life.phase(),
                 failover.progress(),
                 membership,
                 context.state.upgrade(),

@@ -3,6 +3,7 @@ package io.minidote.engine;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.life.Work;
 import io.minidote.replica.Action;
 import io.minidote.replica.Input;
 import java.time.Instant;
@@ -42,7 +43,7 @@ final class ReturnHandler {
             case Input.Reissuing(var writes) -> {
                 context.ownWrites.archived(writes);
                 lacksWrites = true;
-                context.lifecycle.reissuing(true);
+                context.life.reissuing(true);
             }
             case Input.AllReissued() -> {
                 context.ownWrites.archived(Optional.of(VectorClock.EMPTY));
@@ -62,7 +63,7 @@ final class ReturnHandler {
             var shown = context.published().clock();
             lacksWrites = context.ownWrites.archived().filter(shown::covers).isEmpty();
             if (!lacksWrites || hasStalled()) {
-                context.lifecycle.reissuing(false);
+                context.life.reissuing(false);
             }
         }
         var removal = removalWait.obstacle();
@@ -76,7 +77,7 @@ final class ReturnHandler {
     private boolean hasStalled() {
         var now = context.time.steady();
         var latest = context.membership().reissued();
-        if (progressAt.isEmpty() || !context.lifecycle.serves() || !latest.equals(reissued)) {
+        if (progressAt.isEmpty() || !context.may(Work.SERVE) || !latest.equals(reissued)) {
             reissued = latest;
             progressAt = Optional.of(now);
         }

@@ -7,6 +7,7 @@ import io.minidote.crdt.BoundedCounter;
 import io.minidote.crdt.Key;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Work;
 import io.minidote.replica.Change;
 import io.minidote.state.Location;
 import java.time.Duration;
@@ -70,10 +71,7 @@ final class RightsHandler {
 
     /// Whether this replica may issue transactions.
     private boolean writes() {
-        return context.lifecycle.isComplete()
-                && !context.lifecycle.hasEnded()
-                && !context.lifecycle.isLeaving()
-                && context.membership().remains(context.self);
+        return context.may(Work.DECIDE) && context.membership().remains(context.self);
     }
 
     // --- asking

@@ -4,6 +4,7 @@ import io.minidote.base.Capability;
 import io.minidote.crdt.Key;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Work;
 import io.minidote.replica.Response;
 import io.minidote.replica.StrongStatus;
 import io.minidote.state.StrongFact;
@@ -39,7 +40,7 @@ final class RuleChanges {
 
     /// Adds the rules of `strong.keys`, as far as the cluster accepts them.
     void addWanted() {
-        if (wanted.isEmpty() || !context.lifecycle.serves()) {
+        if (wanted.isEmpty() || !context.may(Work.SERVE)) {
             return;
         }
         wanted.removeIf(context.state.strong()::has);
@@ -112,7 +113,7 @@ final class RuleChanges {
         if (!adds) {
             wanted.remove(rule);
         }
-        if (context.lifecycle.serves() && context.state.strong().has(rule) == adds) {
+        if (context.may(Work.SERVE) && context.state.strong().has(rule) == adds) {
             return updated(false);
         }
         if (adds && isFull()) {
@@ -124,8 +125,8 @@ final class RuleChanges {
     }
 
     Response issue(StrongFact.Kind kind, StrongRule rule) {
-        if (!context.lifecycle.serves() || context.lifecycle.isLeaving()) {
-            return new Response.Loading(context.lifecycle.progress());
+        if (!context.may(Work.MAINTAIN)) {
+            return context.loading();
         }
         if (context.settings.isEdge()) { // the issuer may become the first voter
             return new Response.Refused(

@@ -131,7 +131,7 @@ final class SiteReports {
     @Nullable ReportChannel channelTo(String name) {
         followMembers();
         var member = members.get(name);
-        if (member == null || context.lifecycle.phase() != PeerMessage.Phase.COMPLETE) {
+        if (member == null || context.life.phase() != PeerMessage.Phase.COMPLETE) {
             return null;
         }
         var peer = context.joinDecision.replicaOf(name).orElse(member);

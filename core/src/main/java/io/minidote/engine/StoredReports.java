@@ -72,7 +72,7 @@ final class StoredReports {
     /// included for a successor on the same data.
     void store() {
         var reports = ofOthers();
-        if (isEnabled() && !context.lifecycle.hasEnded() && !reports.equals(stored)) {
+        if (isEnabled() && !context.life.hasEnded() && !reports.equals(stored)) {
             stored = new TreeMap<>(reports);
             reports.put(context.self, context.stability.reportOf(context.self));
             context.outbox.hold(new Action.StoreReports(reports));

@@ -11,6 +11,7 @@ import io.minidote.engine.context.BatchItem;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.TransactionBuilder;
+import io.minidote.life.Work;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.Input;
@@ -89,15 +90,15 @@ final class StrongHandler implements Writer.StrongPath {
     private @Nullable Participant current() {
         var group = context.state.strong().group().orElse(null);
         if (participant != null
-                && (context.lifecycle.hasEnded() || !participant.group().equals(group))) {
+                && (context.life.hasEnded() || !participant.group().equals(group))) {
             participant.end(
-                    context.lifecycle.hasEnded()
+                    context.life.hasEnded()
                             ? "this replica has ended"
                             : "the group of strong keys was ended or restarted");
             participant = null;
             context.antiEntropy().routes().led(null);
         }
-        if (participant == null && group != null && context.lifecycle.serves()) {
+        if (participant == null && group != null && context.may(Work.SERVE)) {
             participant = new Participant(host, group);
             nextPlan = Instant.MIN;
         }
@@ -140,7 +141,7 @@ final class StrongHandler implements Writer.StrongPath {
             case Input.RestartGroup(var id) ->
                     context.reply(
                             id,
-                            context.lifecycle.serves() && context.state.strong().isEmpty()
+                            context.may(Work.SERVE) && context.state.strong().isEmpty()
                                     ? new Response.Refused("no key is strong, so there is no group")
                                     : rules.issue(StrongFact.Kind.RESTARTED, StrongFact.NO_RULE));
         }
@@ -176,7 +177,7 @@ final class StrongHandler implements Writer.StrongPath {
         var to = current();
         var most = context.settings.waitingRequests();
         Optional<Response> refusal;
-        if (to == null || context.lifecycle.isLeaving()) {
+        if (to == null || context.life.isLeaving()) {
             refusal =
                     Optional.of(
                             new Response.NoQuorum(
@@ -337,7 +338,7 @@ final class StrongHandler implements Writer.StrongPath {
     }
 
     private void answerOrRunHere(CallId id, Intent intent, Object result) {
-        if (result instanceof Response.NoQuorum && !context.lifecycle.hasEnded()) {
+        if (result instanceof Response.NoQuorum && !context.life.hasEnded()) {
             open.remove(id);
             returned.add(
                     new Input.Update(
@@ -375,7 +376,7 @@ final class StrongHandler implements Writer.StrongPath {
 
     private void reply(CallId id, Response response) {
         open.remove(id);
-        if (context.lifecycle.hasEnded()) { // held replies never leave
+        if (context.life.hasEnded()) { // held replies never leave
             context.replyNow(id, new Response.Unknown("this replica has ended"));
         } else {
             context.reply(id, response);
@@ -410,7 +411,7 @@ final class StrongHandler implements Writer.StrongPath {
         if (it != null) {
             it.step();
         }
-        if (context.lifecycle.serves()
+        if (context.may(Work.SERVE)
                 && !context.settings.isEdge()
                 && !context.time.steady().isBefore(nextPlan)
                 && context.published().strong().epoch().equals(context.state.strong().epoch())) {
@@ -420,7 +421,7 @@ final class StrongHandler implements Writer.StrongPath {
     }
 
     private void configure(@Nullable Participant it) {
-        if (it != null && context.lifecycle.leave().filter(leave -> leave.hasTurn).isPresent()) {
+        if (it != null && context.life.leave().filter(leave -> leave.hasTurn).isPresent()) {
             it.announceLeave();
         }
         var next =
@@ -442,7 +443,7 @@ final class StrongHandler implements Writer.StrongPath {
 
     /// Sends and proposes what has waited for the disk.
     void flush() {
-        if (participant != null && context.lifecycle.serves()) {
+        if (participant != null && context.may(Work.SERVE)) {
             participant.flush();
         }
     }

@@ -9,6 +9,7 @@ import io.minidote.engine.context.MachineClocks;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.context.StoredCorrection;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Work;
 import io.minidote.replica.Action;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +41,7 @@ final class TimeHandler {
     /// A member of an earlier release calls a time agreed that it has from a single peer. So only
     /// its clock counts.
     void received(ReplicaId from, PeerMessage.TimeOfDay theirs) {
-        if (context.settings.isEdge() && context.lifecycle.phase() == Phase.EMPTY) {
+        if (context.settings.isEdge() && context.life.phase() == Phase.EMPTY) {
             // A new edge knows no members. Only a hub answers its request to join with the time.
             if (context.joinDecision.roleOf(from.name()).equals(Optional.of(Role.HUB))) {
                 context.time.machines().heard(from, theirs);
@@ -79,7 +80,7 @@ final class TimeHandler {
         var clocks = context.time.machines();
         var isAhead = clocks.correction().plus(context.settings.maxDrift()).isNegative();
         if (isAhead && !clocks.isAgreed()
-                || !context.lifecycle.isActive()
+                || !context.may(Work.MAINTAIN)
                 || !context.state.isUpgraded()) {
             return;
         }

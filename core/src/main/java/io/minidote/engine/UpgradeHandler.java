@@ -5,6 +5,7 @@ import io.minidote.broadcast.Role;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.engine.write.Writer;
+import io.minidote.life.Work;
 import io.minidote.membership.AnnouncedSetting;
 import io.minidote.membership.Release;
 import io.minidote.membership.Upgrade;
@@ -96,8 +97,8 @@ final class UpgradeHandler {
     ///
     /// @return the reason if it was refused
     Optional<Response> changeHold(boolean holds) {
-        if (!context.lifecycle.isActive()) {
-            return Optional.of(new Response.Loading(context.lifecycle.progress()));
+        if (!context.may(Work.MAINTAIN)) {
+            return Optional.of(context.loading());
         }
         var upgrade = context.state.upgrade();
         var hold = upgrade.hold();
@@ -113,7 +114,7 @@ final class UpgradeHandler {
         if (wantsHold && hasJustFounded()) {
             announceLevel(); // a new cluster has no earlier release to go back to
         }
-        wantsHold = wantsHold && !(context.lifecycle.isActive() && changeHold(true).isEmpty());
+        wantsHold = wantsHold && !(context.may(Work.MAINTAIN) && changeHold(true).isEmpty());
         if (!wantsHold) {
             announceLevel();
         }
@@ -137,9 +138,7 @@ final class UpgradeHandler {
             settled = upgrade;
             return;
         }
-        if (!context.membership().remains(context.self)
-                || context.lifecycle.hasEnded()
-                || context.lifecycle.isLeaving()) {
+        if (!context.membership().remains(context.self) || !context.may(Work.TAKE_DUTIES)) {
             return;
         }
         var common = upgrade.hold().limit(release.level());
@@ -158,7 +157,7 @@ final class UpgradeHandler {
         var site = context.copies.rule().site();
         if (!site.equals(context.state.upgrade().sites().of(context.self))
                 && !context.settings.isEdge()
-                && context.lifecycle.isActive()) {
+                && context.may(Work.MAINTAIN)) {
             var before = context.state.get(Upgrade.key(context.self));
             var _ = writer.issue(AnnouncedSetting.SITE.announcement(context.self, before, site));
         }

@@ -26,6 +26,8 @@ import io.minidote.clock.VectorClock;
 import io.minidote.codec.FrameCodec;
 import io.minidote.execution.ChangeListener;
 import io.minidote.execution.WorkingState;
+import io.minidote.life.Life;
+import io.minidote.life.Work;
 import io.minidote.membership.JoinDecision;
 import io.minidote.membership.Membership;
 import io.minidote.membership.Release;
@@ -61,8 +63,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// The context that the handlers of one replica share: its identity, data and peers, its
-/// [ReplicaLifecycle] and its [ReplicaTime].
+/// The context that the handlers of one replica share: its identity, data and peers, its [Life] and
+/// its [ReplicaTime].
 public final class ReplicaContext {
 
     public final ReplicaId self;
@@ -74,7 +76,8 @@ public final class ReplicaContext {
     public final Stability stability;
     public final DirectDependencies directDependencies;
     public final ReplicaTime time;
-    public final ReplicaLifecycle lifecycle = new ReplicaLifecycle(this);
+    public final Life life;
+    private final LifeFacts lifeFacts = new LifeFacts(this);
     public final Outbox outbox;
     public final JoinDecision joinDecision;
     public final RemovalDecision removalDecision;
@@ -131,6 +134,7 @@ public final class ReplicaContext {
     public ReplicaContext(ReplicaId self, Settings settings, SavedState saved) {
         this.self = self;
         this.settings = settings;
+        life = new Life(self, settings.release(), lifeFacts);
         broadcast =
                 new CausalBroadcast<>(saved.heads(), this::read, settings.limits().waitingBytes());
         broadcast.deliverWaitingWhile(this::mayDeliverWaiting);
@@ -211,7 +215,7 @@ public final class ReplicaContext {
     public void begin(Predicate<ReplicaId> waits) {
         outbox.begin(view());
         watches.published(published(), outbox::emit);
-        lifecycle.begin();
+        life.begin(published().membership());
         sentBounds =
                 Optional.of(
                         new SentBounds(published().clock(), this::accepts, this::withholdsFrom));
@@ -244,6 +248,23 @@ public final class ReplicaContext {
 
     public SentBounds sentBounds() {
         return sentBounds.orElseThrow();
+    }
+
+    // --- the life
+
+    /// Whether the replica's [Life] permits some work now.
+    public boolean may(Work work) {
+        return life.permits().allow(work);
+    }
+
+    /// The stage of that life in words, with the progress of a join or a state transfer.
+    public String progress() {
+        return lifeFacts.progress();
+    }
+
+    /// The refusal of work that is not permitted.
+    public Response loading() {
+        return new Response.Loading(progress());
     }
 
     // --- the data
@@ -531,15 +552,15 @@ public final class ReplicaContext {
     public void endCopy(String why, OptionalLong common) {
         if (identityCheck.copy().isPresent()
                 || settings.isEdge()
-                        && lifecycle.isComplete()
+                        && life.isComplete()
                         && heardHubs().isEmpty()
                         && !joinDecision.hearsUnknownHub(membership())) {
             identityCheck.foundCopy(
                     new IdentityCheck.Copy(why, common.orElse(delivered().get(self))));
         } else if (common.isPresent()) {
-            lifecycle.startOver(why, common);
+            life.startOver(why, common);
         } else {
-            lifecycle.renew(why);
+            life.renew(why);
         }
     }
 

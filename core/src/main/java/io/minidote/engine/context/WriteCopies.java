@@ -2,6 +2,7 @@ package io.minidote.engine.context;
 
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
+import io.minidote.life.Work;
 import io.minidote.replica.Action;
 import io.minidote.replica.CallId;
 import io.minidote.replica.CopyRule;
@@ -80,7 +81,7 @@ public final class WriteCopies {
     }
 
     public void tick() {
-        if (isStarting && context.lifecycle.serves() && !context.lifecycle.isCatchingUp()) {
+        if (isStarting && context.may(Work.WRITE)) {
             if (startEnds.equals(Instant.MAX)) {
                 startEnds =
                         context.time.steady().plus(Collections.min(List.of(START, rule.timeout())));
@@ -153,8 +154,7 @@ public final class WriteCopies {
             if (copied.covers(first.clock()) || isCopied(first.clock())) {
                 copied = first.clock();
                 context.outbox.emit(first.reply());
-            } else if (context.lifecycle.hasEnded()
-                    || !context.time.steady().isBefore(first.until())) {
+            } else if (context.life.hasEnded() || !context.time.steady().isBefore(first.until())) {
                 giveUp(first);
             } else {
                 return;
@@ -172,7 +172,7 @@ public final class WriteCopies {
         unknown++;
         overdue = late.clock();
         var why =
-                context.lifecycle.hasEnded()
+                context.life.hasEnded()
                         ? "this replica has ended"
                         : describe(
                                 count(member -> has(member, overdue)),

@@ -2,6 +2,7 @@ package io.minidote.engine.failover;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.life.Work;
 import io.minidote.replica.Action;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,7 +66,7 @@ final class Drains {
 
     /// @return whether the drain is over
     private boolean answer(Draining drain) {
-        var hadClients = context.lifecycle.isReadable() || context.lifecycle.isPaused();
+        var hadClients = context.may(Work.TAKE_REQUESTS) || context.life.isPaused();
         if (!hadClients || presence.others().isEmpty()) {
             drain.then.accept(0);
             return true;

@@ -4,6 +4,8 @@ import io.minidote.base.Capability;
 import io.minidote.broadcast.PeerMessage;
 import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.life.Obstacle;
+import io.minidote.life.Work;
 import io.minidote.replica.Action;
 import io.minidote.replica.FailoverSettings;
 import io.minidote.replica.Input;
@@ -31,12 +33,6 @@ public final class FailoverHandler {
     private @Nullable FailoverSettings settings;
     private @Nullable CatchUpWait catchUp;
     private long latestRound;
-
-    /// Whether the first catch-up is not over.
-    private boolean isStarting;
-
-    private boolean isStopping;
-    private boolean isTroubled;
 
     /// As of the latest look: whether this replica was ready, and the members that were.
     private boolean wasReady;
@@ -70,14 +66,9 @@ public final class FailoverHandler {
         return new CatchUpWait(context, presence, this::nextRound);
     }
 
-    /// Whether clients are refused, because the replica has not caught up since its start.
-    public boolean isStarting() {
-        return isStarting;
-    }
-
     /// Whether a drain has begun.
     public boolean isStopping() {
-        return isStopping;
+        return context.life.permits().has(Obstacle.STOPPING);
     }
 
     /// Whether new connections wait.
@@ -86,7 +77,7 @@ public final class FailoverHandler {
     }
 
     public boolean isIdle() {
-        return !context.lifecycle.isCatchingUp()
+        return !context.life.isCatchingUp()
                 && longCatchUp.current() == null
                 && barriers.isEmpty()
                 && drains.isEmpty()
@@ -95,11 +86,11 @@ public final class FailoverHandler {
 
     /// The progress of the replica, in words.
     public String progress() {
-        var wait = context.lifecycle.isCatchingUp() ? catchUp : longCatchUp.current();
-        if (!context.lifecycle.isCatchingUp() && wait == null
-                || !context.lifecycle.serves()
+        var wait = context.life.isCatchingUp() ? catchUp : longCatchUp.current();
+        if (!context.life.isCatchingUp() && wait == null
+                || !context.may(Work.SERVE)
                 || context.stateFetcher.progress().isPresent()) {
-            return context.lifecycle.progress();
+            return context.progress();
         }
         return wait == null ? "catching up" : "catching up: " + wait.progress();
     }
@@ -108,8 +99,12 @@ public final class FailoverHandler {
         switch (input) {
             case Input.CatchUp(var wanted) -> {
                 settings = wanted;
-                beginCatchUp();
-                isStarting = context.lifecycle.isCatchingUp();
+                catchUp = null;
+                if (wanted.catchUp().isPositive()) {
+                    context.life.beginFirstCatchUp();
+                } else {
+                    context.life.endCatchUp();
+                }
             }
             case Input.Barrier(var id) -> barriers.add(id);
             case Input.Fence _, Input.ClientsHeld _ ->
@@ -118,12 +113,13 @@ public final class FailoverHandler {
                 presence.stalled();
                 admitted = null;
                 noteChange();
-                if (isFreeze) {
-                    beginCatchUp();
+                if (isFreeze && settings != null && settings.catchUp().isPositive()) {
+                    catchUp = null;
+                    context.life.beginCatchUp();
                 }
             }
             case Input.Connecting(var peers) -> presence.connecting(peers);
-            case Input.Troubled troubled -> isTroubled = troubled.isTroubled();
+            case Input.Troubled(var isTroubled) -> context.life.troubled(isTroubled);
         }
     }
 
@@ -131,7 +127,7 @@ public final class FailoverHandler {
     ///
     /// @param haveRun whether the requests before it have run
     public void stop(Input.Drain drain, BooleanSupplier haveRun) {
-        isStopping = true;
+        context.life.stop();
         drains.add(
                 drain.deadline(),
                 haveRun,
@@ -145,19 +141,7 @@ public final class FailoverHandler {
 
     /// Whether clients are served that could move to another member.
     public boolean hasMovableClients() {
-        return settings != null
-                && context.lifecycle.isReadable()
-                && !isStarting
-                && !presence.others().isEmpty();
-    }
-
-    private void beginCatchUp() {
-        catchUp = null;
-        if (settings != null && settings.catchUp().isPositive()) {
-            context.lifecycle.beginCatchUp();
-        } else {
-            context.lifecycle.endCatchUp();
-        }
+        return settings != null && context.may(Work.OPEN_DOORS) && !presence.others().isEmpty();
     }
 
     private void noteChange() {
@@ -221,7 +205,7 @@ public final class FailoverHandler {
     public void step() {
         var wanted = settings;
         if (wanted != null) {
-            if (context.lifecycle.isCatchingUp() && context.lifecycle.serves()) {
+            if (context.life.isCatchingUp() && context.may(Work.SERVE)) {
                 stepCatchUp(wanted);
             }
             if (wanted.reportsBacklog()) {
@@ -231,7 +215,7 @@ public final class FailoverHandler {
                 look(wanted);
             }
         }
-        if (!barriers.isEmpty() && (catchUp == null || !context.lifecycle.serves())) {
+        if (!barriers.isEmpty() && (catchUp == null || !context.may(Work.SERVE))) {
             overdue.pull();
             barriers.step(awaitsAllMembers ? Collections.emptySet() : overdue.suspects());
         }
@@ -264,8 +248,7 @@ public final class FailoverHandler {
             }
         }
         catchUp = null;
-        context.lifecycle.endCatchUp();
-        isStarting = false;
+        context.life.endCatchUp();
         noteChange();
     }
 
@@ -286,11 +269,7 @@ public final class FailoverHandler {
     }
 
     private boolean isReady() {
-        return context.lifecycle.isReadable()
-                && !context.lifecycle.isCatchingUp()
-                && !context.lifecycle.isLeaving()
-                && !isStopping
-                && !isTroubled;
+        return context.may(Work.BE_READY);
     }
 
     /// Looks for changes that make clients move.
@@ -306,18 +285,15 @@ public final class FailoverHandler {
         ready = readyNow;
         wasReady = isReady();
         nextLook = presence.now().plus(context.settings.limits().reportEvery());
-        if (wanted.handsBack()
-                && context.lifecycle.isReadable()
-                && !context.lifecycle.isCatchingUp()
-                && !isStopping) {
+        if (wanted.handsBack() && context.may(Work.READ) && !isStopping()) {
             absences.step(ready);
         }
         awaitsAllMembers =
                 switch (wanted.barrier()) {
                     case CHANGES ->
-                            context.lifecycle.isCatchingUp()
+                            context.life.isCatchingUp()
                                     || !others.isEmpty() && !presence.isOlder(changed, BARRIER_FOR);
-                    case ALWAYS -> context.lifecycle.isCatchingUp() || !others.isEmpty();
+                    case ALWAYS -> context.life.isCatchingUp() || !others.isEmpty();
                     case OFF -> false;
                 };
         if (wanted.barrier() != FailoverSettings.BarrierMode.OFF) {
@@ -326,9 +302,7 @@ public final class FailoverHandler {
         var hasBarrier = awaitsAllMembers || !overdue.isEmpty();
         var admit =
                 new Action.Admit(
-                        hasBarrier,
-                        context.lifecycle.isCatchingUp(),
-                        longCatchUp.current() != null);
+                        hasBarrier, context.life.isCatchingUp(), longCatchUp.current() != null);
         if (!admit.equals(admitted)) {
             admitted = admit;
             context.outbox.emit(admit);

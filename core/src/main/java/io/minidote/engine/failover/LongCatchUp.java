@@ -1,6 +1,7 @@
 package io.minidote.engine.failover;
 
 import io.minidote.engine.context.ReplicaContext;
+import io.minidote.life.Work;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
@@ -41,7 +42,7 @@ final class LongCatchUp {
     }
 
     void step(Duration longTransfer) {
-        if (!context.stateFetcher.isAdvancing() || current != null || !context.lifecycle.serves()) {
+        if (!context.stateFetcher.isAdvancing() || current != null || !context.may(Work.SERVE)) {
             idle = presence.now();
         } else if (presence.now().isBefore(resumesUntil)
                 || !presence.now().isBefore(idle.plus(longTransfer))) {

@@ -42,7 +42,7 @@ public final class AdoptedStability {
     /// the reports of the original.
     public void received(ReplicaId from, VectorClock clock, VectorClock stable) {
         if (context.settings.isEdge()
-                && context.lifecycle.isComplete()
+                && context.life.isComplete()
                 && context.membership().remains(from)
                 && !context.compares(from)
                 && !adopted.covers(stable)

@@ -4,6 +4,7 @@ import io.minidote.clock.ReplicaId;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.eviction.EvictedKeys;
 import io.minidote.eviction.EvictionPolicy;
+import io.minidote.life.Work;
 import io.minidote.membership.AnnouncedSetting;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.PeerEvictions;
@@ -40,7 +41,7 @@ final class EvictionPolicies {
         if (own == EvictionPolicy.NOEVICTION && announced.isEmpty()
                 || own.toString().equals(announced.get(context.self))
                 || !context.settings.release().announces()
-                || !context.lifecycle.isActive()) {
+                || !context.may(Work.MAINTAIN)) {
             return;
         }
         var before = context.state.get(Upgrade.key(context.self));

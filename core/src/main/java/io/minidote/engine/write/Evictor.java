@@ -15,6 +15,7 @@ import io.minidote.eviction.Victims;
 import io.minidote.execution.ChangeListener;
 import io.minidote.execution.TransactionBuilder;
 import io.minidote.execution.WorkingState;
+import io.minidote.life.Work;
 import io.minidote.replica.PeerEvictions;
 import io.minidote.replica.Response;
 import io.minidote.state.Location;
@@ -127,7 +128,7 @@ public final class Evictor {
     }
 
     private boolean mayWrite() {
-        return context.lifecycle.serves() && !context.lifecycle.isLeaving();
+        return context.may(Work.MAINTAIN);
     }
 
     private boolean canEvict() {

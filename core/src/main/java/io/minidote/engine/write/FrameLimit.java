@@ -94,9 +94,6 @@ public final class FrameLimit {
     }
 
     Optional<Response> refuse(Frame frame, boolean removes) {
-        if (!context.identityCheck.isPassed()) {
-            return Optional.of(new Response.Loading(context.lifecycle.progress()));
-        }
         var bytes = frame.bytes().length();
         return bytes > mostBytes(removes) ? Optional.of(refusal(bytes)) : Optional.empty();
     }

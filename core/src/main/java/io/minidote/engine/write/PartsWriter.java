@@ -10,6 +10,7 @@ import io.minidote.engine.context.Outbox;
 import io.minidote.engine.context.ReplicaContext;
 import io.minidote.execution.Parts;
 import io.minidote.execution.TransactionBuilder;
+import io.minidote.life.Work;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.transaction.Effect;
@@ -126,8 +127,7 @@ public final class PartsWriter {
     /// Removes the parts of a transaction that a crash has interrupted.
     public void discardLeftOver() {
         if (mayHaveLeftOver
-                && context.lifecycle.serves()
-                && !context.lifecycle.isLeaving()
+                && context.may(Work.MAINTAIN)
                 && (!Parts.exist(context.state, context.self)
                         || writer.issue(new Transaction.Assembled(0)).isEmpty())) {
             var _ = Parts.take(context.state, context.self);

@@ -17,6 +17,7 @@ import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.execution.Expired;
 import io.minidote.execution.Surroundings;
 import io.minidote.execution.TransactionBuilder;
+import io.minidote.life.Work;
 import io.minidote.membership.Shareholder;
 import io.minidote.membership.Upgrade;
 import io.minidote.replica.CallId;
@@ -284,7 +285,7 @@ public final class Writer {
     /// next one can't take an element before them.
     public void serveBlocked() {
         if (context.blockedUpdates.size() > 0
-                && !context.lifecycle.hasEnded()
+                && !context.life.hasEnded()
                 && context.state.move().takesWrites()) {
             if (roomQueue.admits(Stage.BLOCKED)) {
                 context.blockedUpdates.serve(object -> isThere(object), this::tryAgain);
@@ -332,9 +333,9 @@ public final class Writer {
     /// @return the objects that it waits for, if it is blocked
     private Optional<Intent.Outcome.Expects> execute(
             CallId id, @Nullable View view, Intent intent) {
-        if (context.lifecycle.hasEnded()) {
+        if (context.life.hasEnded()) {
             // It gives out no more dots, but owes an interrupted batch its results.
-            context.reply(id, new Response.Loading(context.lifecycle.progress()));
+            context.reply(id, context.loading());
             return Optional.empty();
         }
         if (needsOwnFrame(view, intent)) {
@@ -343,7 +344,7 @@ public final class Writer {
                 return Optional.empty();
             }
         }
-        if (context.lifecycle.isLeaving()) {
+        if (context.life.isLeaving()) {
             context.reply(id, new Response.Refused(LEAVING));
             return Optional.empty();
         }
@@ -489,8 +490,8 @@ public final class Writer {
         if (!isOfMove && !evictor.admits(builder, builder.growth() + ids.growth(once))) {
             return evictor.refusal();
         }
-        if (!context.identityCheck.isPassed()) {
-            return new Response.Loading(context.lifecycle.progress());
+        if (!context.may(Work.ISSUE)) {
+            return context.loading();
         }
         if (builder.hasParts()) {
             return parts.install(builder, once);
@@ -637,6 +638,9 @@ public final class Writer {
     /// @param dots how many it takes
     public Optional<Response> issue(Transaction transaction, int dots) {
         shared.end();
+        if (!context.may(Work.ISSUE)) {
+            return Optional.of(context.loading());
+        }
         var tagged =
                 context.broadcast.tag(
                         context.self, dots, context.delivered(), context.time.next(), transaction);

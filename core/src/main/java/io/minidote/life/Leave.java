@@ -1,4 +1,4 @@
-package io.minidote.engine.context;
+package io.minidote.life;
 
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.CallId;
