@@ -7,5 +7,6 @@ module io.minidote.storage {
     requires org.slf4j; // for MicroRaft, which declares no module
 
     exports io.minidote.consensus;
+    exports io.minidote.reissue;
     exports io.minidote.storage;
 }

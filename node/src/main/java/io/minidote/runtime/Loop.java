@@ -1,5 +1,6 @@
 package io.minidote.runtime;
 
+import io.minidote.reissue.ArchivedWrites;
 import io.minidote.link.Link;
 import io.minidote.link.repeats.RepeatWriter;
 import io.minidote.replica.Input;

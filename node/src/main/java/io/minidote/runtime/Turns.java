@@ -2,6 +2,7 @@ package io.minidote.runtime;
 
 import static io.minidote.runtime.NodeLog.LOG;
 
+import io.minidote.reissue.ArchivedWrites;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.Frame;
 import io.minidote.clock.ReplicaId;
@@ -613,10 +614,7 @@ final class Turns {
         var progress = "starting over as a new replica";
         node.endIncarnation(progress, new Response.Loading(progress));
         node.storage.setAside(Incarnation.nonZero());
-        if (ending.common().isPresent()) {
-            Divergence.write(node.storage.notesOn(ended), ending.common().getAsLong());
-        }
-        archived.add(node.storage.notesOn(ended), ending.writes());
+        archived.add(node.storage.notesOn(ended), ending);
         reloading = Optional.of(List.of());
     }
 

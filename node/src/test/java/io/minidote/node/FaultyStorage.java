@@ -28,7 +28,7 @@ final class FaultyStorage implements NodeStorage {
     /// quota.
     volatile boolean full;
 
-    /// There is no room for the [CreatedKeysFile] beside archived data.
+    /// There is no room for the file `created.txt` beside archived data.
     volatile boolean isAsideFull;
 
     /// Completes when that file is refused.
@@ -93,7 +93,7 @@ final class FaultyStorage implements NodeStorage {
         return new FaultyDisk(storage.notesOn(earlier)) {
             @Override
             public DiskFile create(String name, long size) throws IOException {
-                if (isAsideFull && name.equals(CreatedKeysFile.FILE)) {
+                if (isAsideFull && name.equals("created.txt")) {
                     refusedAside.complete(null);
                     throw new DiskFull(path(name), size);
                 }

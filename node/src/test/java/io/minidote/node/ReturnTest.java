@@ -22,7 +22,7 @@ import io.minidote.crdt.LastWriterWinsRegister;
 import io.minidote.crdt.StringValue;
 import io.minidote.membership.Upgrade;
 import io.minidote.move.MoveStep;
-import io.minidote.node.report.ReissueProgress;
+import io.minidote.reissue.ReissueProgress;
 import io.minidote.replica.Change;
 import io.minidote.replica.Response;
 import io.minidote.state.ExpiryHold;

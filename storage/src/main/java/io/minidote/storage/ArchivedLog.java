@@ -1,5 +1,7 @@
 package io.minidote.storage;
 
+import static java.util.Objects.requireNonNull;
+
 import io.minidote.base.Decoded;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
@@ -14,13 +16,15 @@ import io.minidote.execution.Parts;
 import io.minidote.state.ArchivedKeys;
 import io.minidote.transaction.ReissuedDots;
 import io.minidote.transaction.Transaction;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.ObjIntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,41 +48,101 @@ public final class ArchivedLog {
         this.snapshots = snapshots;
     }
 
-    /// Passes the transactions to `each` in their order, with the lengths of their frames. One in
-    /// parts follows them as a whole, unless some were pruned. Without a snapshot, those of a
-    /// pruned log have the time zero and have seen nothing.
+    /// @param frameBytes the length of its frame
+    public record Entry(Tagged<Transaction> whole, int frameBytes) {}
+
+    /// The transactions of one origin in their order. One in parts follows them as a whole, unless
+    /// some were pruned. Without a snapshot, those of a pruned log have the time zero and have seen
+    /// nothing.
+    public final class Cursor implements Closeable {
+
+        private final ReplicaId origin;
+        private final Map<Long, Head> heads;
+        private final Search search;
+        private final Recovery recovery;
+        private final Parts.Collector collector = new Parts.Collector();
+
+        /// The rest of the latest group.
+        private final Deque<Frame> frames = new ArrayDeque<>();
+
+        private Head latest = Head.START;
+
+        private Cursor(ReplicaId origin) throws IOException {
+            this.origin = origin;
+            heads = heads(origin);
+            search = new Search(heads);
+            if (heads.size() > 1) {
+                salvage(origin, search::next);
+            }
+            recovery = new Recovery(log, 0, this::found, Progress.SILENT);
+            try {
+                recovery.open();
+            } catch (IOException failed) {
+                Segments.close(recovery.segments());
+                throw failed;
+            }
+        }
+
+        private void found(Frame frame) {
+            if (frame.first().replica().equals(origin)) {
+                frames.add(frame);
+            }
+        }
+
+        /// The next transaction; null at the end of the log.
+        public @Nullable Entry next() throws IOException {
+            while (frames.isEmpty() && !recovery.isRead()) {
+                recovery.readGroup();
+            }
+            var frame = frames.poll();
+            return frame == null
+                    ? null
+                    : new Entry(collector.next(decode(frame)), frame.bytes().length());
+        }
+
+        private Tagged<Transaction> decode(Frame frame) {
+            var counter = frame.first().counter();
+            var before = latest.counter() == counter - 1 ? latest : heads.get(counter - 1);
+            var first = search.found.get(counter);
+            if (before == null && first == null) {
+                return value(frame, FrameCodec.readAlone(frame));
+            }
+            var tagged =
+                    value(
+                            frame,
+                            before != null
+                                    ? FrameCodec.read(frame, before)
+                                    : FrameCodec.readAt(
+                                            frame, requireNonNull(first).after(), first.time()));
+            latest = Head.of(tagged);
+            return tagged;
+        }
+
+        /// The counter from which on the log has all events of the origin. It is known at the end.
+        public long wholeFrom() {
+            return recovery.origins().wholeFrom(origin);
+        }
+
+        @Override
+        public void close() throws IOException {
+            Segments.close(recovery.segments());
+        }
+    }
+
+    public Cursor open(ReplicaId origin) throws IOException {
+        return new Cursor(origin);
+    }
+
+    /// Passes all transactions of a [Cursor] to `each`.
     ///
     /// @return the counter from which on the log has all events of `origin`
-    public long read(ReplicaId origin, ObjIntConsumer<Tagged<Transaction>> each)
-            throws IOException {
-        var heads = heads(origin);
-        var search = new Search(heads);
-        if (heads.size() > 1) {
-            var _ = salvage(origin, search::next);
+    public long read(ReplicaId origin, Consumer<Tagged<Transaction>> each) throws IOException {
+        try (var cursor = open(origin)) {
+            for (var entry = cursor.next(); entry != null; entry = cursor.next()) {
+                each.accept(entry.whole());
+            }
+            return cursor.wholeFrom();
         }
-        var collector = new Parts.Collector();
-        var latest = new Head[] {Head.START};
-        return salvage(
-                origin,
-                (frame, _) -> {
-                    var counter = frame.first().counter();
-                    var before =
-                            latest[0].counter() == counter - 1 ? latest[0] : heads.get(counter - 1);
-                    var first = search.found.get(counter);
-                    var tagged =
-                            value(
-                                    frame,
-                                    before != null
-                                            ? FrameCodec.read(frame, before)
-                                            : first != null
-                                                    ? FrameCodec.readAt(
-                                                            frame, first.after(), first.time())
-                                                    : FrameCodec.readAlone(frame));
-                    if (before != null || first != null) {
-                        latest[0] = Head.of(tagged);
-                    }
-                    each.accept(collector.next(tagged), frame.bytes().length());
-                });
     }
 
     /// Reads the state that the updates of `origin` after `cut` had seen at their keys. The oldest
@@ -89,7 +153,7 @@ public final class ArchivedLog {
         var _ =
                 read(
                         origin,
-                        (whole, _) -> {
+                        whole -> {
                             if (whole.first().counter() > cut) {
                                 replay.expect(whole.payload());
                             }
@@ -143,7 +207,7 @@ public final class ArchivedLog {
 
     /// Adds the reissues of a successor whose log is this one.
     public void addReissues(ReplicaId successor, ReissuedDots dots) throws IOException {
-        dots.pruned(successor, read(successor, (logged, _) -> dots.add(logged)) - 1);
+        dots.pruned(successor, read(successor, dots::add) - 1);
     }
 
     /// The same for a log that is in use.
@@ -195,7 +259,7 @@ public final class ArchivedLog {
     }
 
     /// Passes each frame of an origin to `each`, with the clock of the log after it.
-    private long salvage(ReplicaId origin, BiConsumer<Frame, Supplier<VectorClock>> each)
+    private void salvage(ReplicaId origin, BiConsumer<Frame, Supplier<VectorClock>> each)
             throws IOException {
         var found = new Recovery[1];
         Consumer<Frame> replay =
@@ -210,7 +274,6 @@ public final class ArchivedLog {
         } finally {
             Segments.close(found[0].segments());
         }
-        return found[0].origins().wholeFrom(origin);
     }
 
     /// Finds the clock and the time of each frame whose predecessor is missing.

@@ -1,17 +1,12 @@
 package io.minidote.storage;
 
-import io.minidote.clock.ReplicaId;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /// The location and the owner of a node's data.
-public interface NodeStorage extends Closeable {
-
-    /// The replica to which the data belongs.
-    ReplicaId replica();
+public interface NodeStorage extends Archives, Closeable {
 
     /// Gives the data to a new replica of the same name.
     void renew(long incarnation) throws IOException;
@@ -19,12 +14,6 @@ public interface NodeStorage extends Closeable {
     /// Archives the data and starts a new replica of the same name without data. Log and snapshots
     /// must be closed.
     void setAside(long incarnation) throws IOException;
-
-    /// The replicas to which the data belonged before, the latest last.
-    List<ReplicaId> earlier();
-
-    /// The replicas whose data is archived, the latest last.
-    List<ReplicaId> setAside();
 
     /// Why this node should not found a cluster. An empty cluster would get the archived updates of
     /// this node, but not the updates and removals of other nodes.
@@ -42,17 +31,6 @@ public interface NodeStorage extends Closeable {
                                 + " --force` creates a new cluster anyway")
                         .formatted(notesOn(archived.getLast()).path("")));
     }
-
-    /// The archived log of an earlier replica, for reading only; empty if it has been deleted.
-    Optional<Disk> logAside(ReplicaId earlier);
-
-    /// The archived snapshots of an earlier replica, for reading only; empty if there are none.
-    default Optional<Disk> snapshotsAside(ReplicaId earlier) {
-        return Optional.empty();
-    }
-
-    /// Where it is noted what became of a replica that was [#setAside].
-    Disk notesOn(ReplicaId earlier);
 
     Disk log();
 

@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a whole log from a disk, and distinguishes the effects of a crash from damage.
 ///
@@ -37,6 +38,15 @@ final class Recovery {
     private long done;
 
     private long total;
+
+    /// The position of the segment that is being read.
+    private int current;
+
+    /// Reads that segment; null before its first group.
+    private @Nullable FrameGroupReader reader;
+
+    /// The furthest position of the last segment that is known to be on disk.
+    private int vouched;
 
     /// @param fromIndex frames before it are checked, not replayed
     /// @param replay receives all other frames, in order
@@ -91,6 +101,14 @@ final class Recovery {
     ///
     /// @throws CorruptFile if data is damaged that was once complete on disk
     void read() throws IOException {
+        open();
+        while (!isRead()) {
+            readGroup();
+        }
+    }
+
+    /// Opens all segments for [#readGroup].
+    void open() throws IOException {
         for (var name : disk.list()) {
             if (SegmentHeader.isFileName(name)) {
                 segments.add(Segment.open(disk, name));
@@ -106,14 +124,28 @@ final class Recovery {
         for (var segment : segments) {
             total += segment.header.size();
         }
-        for (var i = 0; i < segments.size(); i++) {
-            var segment = segments.get(i);
-            checkBeginning(segment, i == 0);
-            if (i + 1 < segments.size()) {
-                readRolled(segment, segments.get(i + 1).header);
-            } else {
-                readLast(segment);
-            }
+    }
+
+    boolean isRead() {
+        return current == segments.size();
+    }
+
+    /// Reads the next group of frames, or the end of a segment.
+    void readGroup() throws IOException {
+        var segment = segments.get(current);
+        if (reader == null) {
+            checkBeginning(segment, current == 0);
+            reader = new FrameGroupReader(segment.file, segment.header, WINDOW);
+            vouched = segment.header.length();
+        }
+        var hasMore =
+                current + 1 < segments.size()
+                        ? readRolled(segment, reader, segments.get(current + 1).header)
+                        : readLast(segment, reader);
+        if (!hasMore) {
+            segment.readable = segment.end;
+            reader = null;
+            current++;
             done += segment.header.size();
             progress.at(done, total);
         }
@@ -159,59 +191,56 @@ final class Recovery {
         origins.jumpTo(had);
     }
 
-    /// Reads a segment that is not the last. It was synced before the next one was begun, so all of
-    /// it must be there.
-    private void readRolled(Segment segment, SegmentHeader next) throws IOException {
-        var until = next.firstIndex() - (next.adopted() ? 1 : 0);
-        var reader = new FrameGroupReader(segment.file, segment.header, WINDOW);
-        while (index < until) {
-            switch (reader.at(segment.end, segment.header.size())) {
-                case FrameGroupReader.Found.Whole whole
-                        when whole.group().kind() == FrameGroup.Kind.FRAMES
-                                && whole.group().index() == index ->
-                        replayGroup(segment, whole);
-                case FrameGroupReader.Found.Whole whole ->
-                        throw segment.damagedAt(
-                                segment.end,
-                                "%s with index %d where frame %d was",
-                                whole.group().kind(),
-                                whole.group().index(),
-                                index);
-                case FrameGroupReader.Found.Broken(var why) ->
-                        throw segment.damagedAt(
-                                segment.end,
-                                "%s; frame %d was here, the next segment begins at frame %d",
-                                why,
-                                index,
-                                next.firstIndex());
-            }
-            progress.at(done + segment.end, total);
+    /// Reads a group of a segment that is not the last. It was synced before the next one was
+    /// begun, so all of it must be there.
+    ///
+    /// @return false at its end
+    private boolean readRolled(Segment segment, FrameGroupReader reader, SegmentHeader next)
+            throws IOException {
+        if (index >= next.firstIndex() - (next.adopted() ? 1 : 0)) {
+            segment.synced = segment.end;
+            return false;
         }
-        segment.synced = segment.end;
-        segment.readable = segment.end;
+        switch (reader.at(segment.end, segment.header.size())) {
+            case FrameGroupReader.Found.Whole whole
+                    when whole.group().kind() == FrameGroup.Kind.FRAMES
+                            && whole.group().index() == index ->
+                    replayGroup(segment, whole);
+            case FrameGroupReader.Found.Whole whole ->
+                    throw segment.damagedAt(
+                            segment.end,
+                            "%s with index %d where frame %d was",
+                            whole.group().kind(),
+                            whole.group().index(),
+                            index);
+            case FrameGroupReader.Found.Broken(var why) ->
+                    throw segment.damagedAt(
+                            segment.end,
+                            "%s; frame %d was here, the next segment begins at frame %d",
+                            why,
+                            index,
+                            next.firstIndex());
+        }
+        progress.at(done + segment.end, total);
+        return true;
     }
 
-    private void readLast(Segment segment) throws IOException {
-        var reader = new FrameGroupReader(segment.file, segment.header, WINDOW);
-        var vouched = segment.header.length();
-        while (true) {
-            var found = reader.at(segment.end, segment.header.size());
-            progress.at(done + segment.end, total);
-            if (found instanceof FrameGroupReader.Found.Whole whole
-                    && whole.group().index() == index
-                    && whole.group().kind() == FrameGroup.Kind.FRAMES) {
-                vouched = Math.max(vouched, whole.group().synced());
-                replayGroup(segment, whole);
-                continue;
-            }
-            tail = tail(segment, reader, found, vouched);
-            segment.readable = segment.end;
-            return;
+    /// @return false at the end of the log
+    private boolean readLast(Segment segment, FrameGroupReader reader) throws IOException {
+        var found = reader.at(segment.end, segment.header.size());
+        progress.at(done + segment.end, total);
+        if (found instanceof FrameGroupReader.Found.Whole whole
+                && whole.group().index() == index
+                && whole.group().kind() == FrameGroup.Kind.FRAMES) {
+            vouched = Math.max(vouched, whole.group().synced());
+            replayGroup(segment, whole);
+            return true;
         }
+        tail = tail(segment, reader, found);
+        return false;
     }
 
-    private Tail tail(
-            Segment segment, FrameGroupReader reader, FrameGroupReader.Found found, int vouched)
+    private Tail tail(Segment segment, FrameGroupReader reader, FrameGroupReader.Found found)
             throws IOException {
         var mark =
                 found instanceof FrameGroupReader.Found.Whole whole

@@ -1,5 +1,6 @@
 package io.minidote.node.report;
 
+import io.minidote.reissue.ReissueProgress;
 import io.minidote.broadcast.PeerMessage.Capacity;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;

@@ -4,6 +4,7 @@ import static io.minidote.runtime.Readable.bytes;
 import static io.minidote.runtime.Readable.count;
 import static io.minidote.runtime.Readable.time;
 
+import io.minidote.reissue.ReissueProgress;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.eviction.EvictionPolicy;

@@ -620,10 +620,10 @@ final class RunningNode {
                 trace("renews", why, 0);
                 node.renew();
             }
-            case Action.StartOver(var why, var common, var writes) -> {
-                common.ifPresent(_ -> run.tell(new Event.Forked(self)));
-                trace("starts over", why, 0);
-                node.startOver(writes);
+            case Action.StartOver ending -> {
+                ending.common().ifPresent(_ -> run.tell(new Event.Forked(self)));
+                trace("starts over", ending.why(), 0);
+                node.startOver(ending);
             }
         }
     }

@@ -1,8 +1,9 @@
 package io.minidote.sim;
 
+import io.minidote.storage.OperationLog;
+import io.minidote.replica.Action;
 import io.minidote.broadcast.Envelope;
 import io.minidote.broadcast.PeerMessage;
-import io.minidote.clock.Dot;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.engine.UpdateFailed;
@@ -24,13 +25,11 @@ import io.minidote.sim.workload.Mark;
 import io.minidote.state.MemoryLimit;
 import io.minidote.state.SavedState;
 import io.minidote.state.View;
-import io.minidote.storage.ArchivedLog;
 import io.minidote.storage.CorruptFile;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFull;
 import io.minidote.storage.Retention;
 import io.minidote.store.Layout;
-import io.minidote.transaction.ReissuedDots;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -80,20 +79,7 @@ final class SimulatedNode {
     /// Whether the cluster has forgotten an earlier replica of this node, and so exists.
     private boolean startedOver;
 
-    /// The archived disks of forgotten replicas, the oldest first. Their updates are reissued one
-    /// disk after the other.
-    private final List<ArchivedDisk> asides = new ArrayList<>();
-
-    private Optional<VectorClock> archivedWrites = Optional.empty();
-
-    /// Whether the replica waits for [Input.AllReissued].
-    private boolean isReissuing;
-
-    /// The replicas of this node since the disk was fresh, the latest last.
-    private final List<ReplicaId> earlier = new ArrayList<>();
-
-    /// The earlier replicas on the present disk. Their updates are archived with it.
-    private final List<ArchivedDisk> renewed = new ArrayList<>();
+    final NodeArchives archives = new NodeArchives(this);
 
     /// The events that the log had for certain when it was last open.
     private VectorClock durable = VectorClock.EMPTY;
@@ -277,7 +263,7 @@ final class SimulatedNode {
 
     /// Whether all archived disks are finished.
     boolean hasNothingAside() {
-        return asides.stream().allMatch(ArchivedDisk::isDone);
+        return archives.isFinished();
     }
 
     private void trace(String what, Object value, long fingerprint) {
@@ -292,11 +278,7 @@ final class SimulatedNode {
     private void tick() {
         running.ifPresent(RunningNode::tick);
         running.flatMap(life -> life.group).ifPresent(NodeGroup::tick);
-        asides.stream().filter(aside -> !aside.isDone()).findFirst().ifPresent(ArchivedDisk::goOn);
-        if (isReissuing && hasNothingAside()) {
-            isReissuing = false;
-            hint(new Input.AllReissued());
-        }
+        archives.tick();
         later(TICK_MICROS + chance.below(2_000), this::tick);
     }
 
@@ -339,7 +321,7 @@ final class SimulatedNode {
 
     /// A real node serves no reads meanwhile.
     boolean isReissuing() {
-        return isReissuing;
+        return !hasNothingAside();
     }
 
     Release release() {
@@ -386,10 +368,9 @@ final class SimulatedNode {
             run.tell(new Event.BeganIdentityCheck(self, limit));
             process.addUrgent(new Input.CheckIdentity(limit));
         }
-        isReissuing = !hasNothingAside();
-        if (isReissuing) {
-            process.addUrgent(new Input.Reissuing(archivedWrites));
-        }
+        var first = new ArrayList<Input>();
+        archives.addFirst(first);
+        first.forEach(process::addUrgent);
         // These hints may be wrong.
         for (var peer : run.is(Setup.Kind.ONLY_RESTARTS) ? List.<String>of() : peers) {
             if (chance.percent(70)) {
@@ -406,32 +387,9 @@ final class SimulatedNode {
         life.tick();
     }
 
-    /// Whether an archived update with this last dot was listed for the operator.
-    boolean hasListed(Dot last) {
-        return asides.stream().anyMatch(aside -> aside.hasListed(last));
-    }
-
-    /// Reads the reissues of all successors from their logs. The node runs.
-    ReissuedDots reissuedDots() {
-        var dots = new ReissuedDots();
-        try {
-            for (var aside : asides.subList(1, asides.size())) {
-                aside.addReissues(dots);
-            }
-            var log = running.orElseThrow().log();
-            for (var onThisDisk : renewed) {
-                ArchivedLog.addReissues(log, onThisDisk.replica(), dots);
-            }
-            ArchivedLog.addReissues(log, self, dots);
-        } catch (IOException failed) {
-            dots.pruned(self, Long.MAX_VALUE);
-        }
-        return dots;
-    }
-
-    /// The later replicas of this node after `replica`.
-    List<ReplicaId> since(ReplicaId replica) {
-        return earlier.subList(earlier.indexOf(replica) + 1, earlier.size());
+    /// The open log; empty while the node is down.
+    Optional<OperationLog> log() {
+        return running.map(RunningNode::log);
     }
 
     /// Crashes the node, by a power failure or by the end of its process.
@@ -441,6 +399,7 @@ final class SimulatedNode {
         }
         run.tally.add(power ? Count.POWER_LOST : Count.PROCESS_KILLED);
         stop();
+        archives.crash(power);
         if (power) {
             disk.crash();
         } else {
@@ -484,10 +443,7 @@ final class SimulatedNode {
         trace("lost", self, 0);
         var elsewhere = nodes.elsewhere(this);
         run.tell(new Event.Lost(self, elsewhere));
-        asides.forEach(aside -> run.tell(new Event.Lost(aside.replica(), elsewhere)));
-        renewed.forEach(onThisDisk -> run.tell(new Event.Lost(onThisDisk.replica(), elsewhere)));
-        asides.clear();
-        earlier.clear();
+        archives.lose(elsewhere);
         putIn(new SimulatedDisk(chance.seed()));
         peers = nodes.peersOf(name);
         fresh = true;
@@ -498,7 +454,6 @@ final class SimulatedNode {
     void putIn(SimulatedDisk other) {
         DiskFaults.count(disk, run.tally);
         disk = other;
-        renewed.clear();
         seenDisk = maker.disk(disk);
         self = maker.identity(name, chance.seed());
         startedOver = false;
@@ -535,19 +490,15 @@ final class SimulatedNode {
     }
 
     /// Archives the disk, and continues as a new replica on an empty one.
-    void startOver(Optional<VectorClock> writes) {
-        archivedWrites = writes;
+    void startOver(Action.StartOver ending) {
         run.tally.add(Count.STARTED_OVER);
         stop();
         run.tell(new Event.SetAside(self, nodes.elsewhere(this)));
-        asides.forEach(ArchivedDisk::beginAnew);
-        asides.addAll(renewed);
-        asides.add(new ArchivedDisk(self, durable.get(self), disk, this));
-        earlier.add(self);
-        putIn(new SimulatedDisk(chance.seed()));
-        startedOver = true;
-        fresh = true;
         try {
+            archives.setAside(disk, ending);
+            putIn(new SimulatedDisk(chance.seed()));
+            startedOver = true;
+            fresh = true;
             begin();
         } catch (IOException failed) {
             throw new PromiseBroken(
@@ -603,8 +554,7 @@ final class SimulatedNode {
     void renew() {
         stop();
         disk.restart();
-        renewed.add(new ArchivedDisk(self, durable.get(self), disk, this));
-        earlier.add(self);
+        archives.renew();
         self = maker.identity(name, chance.seed());
         start();
     }

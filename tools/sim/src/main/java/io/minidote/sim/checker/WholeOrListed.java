@@ -105,7 +105,10 @@ final class WholeOrListed extends Checker {
         if (original == null) {
             return;
         }
-        check(!listed.contains(last), "%s reissues %s, which is listed", at, last);
+        if (listed.contains(last)) { // only the empty update that closes an archive may name it
+            check(reissue.effects().isEmpty(), "%s reissues %s, which is listed", at, last);
+            return;
+        }
         check(reissues(at).put(last, tagged.last()) == null, "%s reissues %s twice", at, last);
         if (original.payload().once().isPresent() && reissue.once().isEmpty()) {
             return; // the client has repeated its request elsewhere

@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.reissue;
 
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFile;

@@ -1,4 +1,4 @@
-package io.minidote.runtime;
+package io.minidote.reissue;
 
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -19,7 +19,7 @@ import java.util.Optional;
 /// @param of the replica that was copied
 /// @param common the number of events that both have
 /// @param copy the name for the copy, whose data is here
-public record Divergence(ReplicaId of, long common, ReplicaId copy) {
+record Divergence(ReplicaId of, long common, ReplicaId copy) {
 
     private static final String FILE = "parted";
 
@@ -34,8 +34,7 @@ public record Divergence(ReplicaId of, long common, ReplicaId copy) {
     }
 
     /// @param next the replica that continued after `of`
-    public static Optional<Divergence> read(Disk disk, ReplicaId of, ReplicaId next)
-            throws IOException {
+    static Optional<Divergence> read(Disk disk, ReplicaId of, ReplicaId next) throws IOException {
         if (!disk.list().contains(FILE)) {
             return Optional.empty();
         }
@@ -45,12 +44,12 @@ public record Divergence(ReplicaId of, long common, ReplicaId copy) {
     }
 
     /// The same with another number of common events.
-    public Divergence after(long events) {
+    Divergence after(long events) {
         return new Divergence(of, events, copy);
     }
 
     /// A later transaction of the copy, with the name of the copy.
-    public Tagged<Transaction> renamed(Tagged<Transaction> update) {
+    Tagged<Transaction> renamed(Tagged<Transaction> update) {
         var first = new Dot(copy, update.first().counter());
         var seen = update.seen().get(of);
         var common = update.seen().cutTo(of, Math.min(seen, this.common));

@@ -1,4 +1,4 @@
-package io.minidote.node;
+package io.minidote.reissue;
 
 import io.minidote.clock.Dot;
 import io.minidote.state.View;

@@ -1,14 +1,15 @@
-package io.minidote.runtime;
+package io.minidote.reissue;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Decoded;
 import io.minidote.clock.CausalReader;
 import io.minidote.clock.CausalWriter;
 import io.minidote.clock.VectorClock;
+import io.minidote.replica.Action;
 import io.minidote.replica.Input;
+import io.minidote.storage.Archives;
 import io.minidote.storage.Disk;
 import io.minidote.storage.DiskFull;
-import io.minidote.storage.NodeStorage;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -20,7 +21,7 @@ import java.util.Optional;
 /// turn.
 public final class ArchivedWrites {
 
-    /// The thread that reissues them.
+    /// A [Return], or the thread that drives it.
     public interface Reissuer {
 
         /// Begins again, because more data has been archived.
@@ -36,7 +37,7 @@ public final class ArchivedWrites {
     /// The interval of the checks whether an operator has deleted the archive.
     private static final Duration LOOK_EVERY = Duration.ofSeconds(1);
 
-    private final NodeStorage storage;
+    private final Archives storage;
     private final Reissuer reissuer;
 
     /// Whether the replica waits for [Input.AllReissued].
@@ -44,14 +45,18 @@ public final class ArchivedWrites {
 
     private Instant nextLook = Instant.EPOCH;
 
-    ArchivedWrites(NodeStorage storage, Reissuer reissuer) {
+    public ArchivedWrites(Archives storage, Reissuer reissuer) {
         this.storage = storage;
         this.reissuer = reissuer;
     }
 
     /// Notes the writes of the data that has just been archived, and begins to reissue them.
     /// Without the file, the successor is ready only after that work.
-    void add(Disk archive, Optional<VectorClock> writes) throws IOException {
+    public void add(Disk archive, Action.StartOver ending) throws IOException {
+        if (ending.common().isPresent()) {
+            Divergence.write(archive, ending.common().getAsLong());
+        }
+        var writes = ending.writes();
         if (writes.isPresent()) {
             var out = new CausalWriter();
             out.writeClock(writes.get());
@@ -65,7 +70,7 @@ public final class ArchivedWrites {
     }
 
     /// Adds the input for the first step of an incarnation.
-    void addFirst(List<Input> inputs) throws IOException {
+    public void addFirst(List<Input> inputs) throws IOException {
         var archived = storage.setAside();
         isAwaited = !archived.isEmpty() && !reissuer.isFinished();
         if (isAwaited) {
@@ -85,7 +90,7 @@ public final class ArchivedWrites {
     }
 
     /// Adds the input for a turn, when the work has ended.
-    void addIfEnded(Instant now, List<Input> inputs) {
+    public void addIfEnded(Instant now, List<Input> inputs) {
         if (isAwaited && (reissuer.isFinished() || isDeleted(now))) {
             isAwaited = false;
             inputs.add(new Input.AllReissued());

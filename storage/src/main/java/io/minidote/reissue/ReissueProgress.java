@@ -1,4 +1,4 @@
-package io.minidote.node.report;
+package io.minidote.reissue;
 
 import io.minidote.clock.ReplicaId;
 
@@ -11,16 +11,27 @@ import io.minidote.clock.ReplicaId;
 public record ReissueProgress(
         ReplicaId of, long reissued, long putAside, long pruned, boolean finished) {
 
-    public ReissueProgress with(long reissued, long putAside) {
+    static ReissueProgress atStart(ReplicaId of) {
+        return new ReissueProgress(of, 0, 0, 0, false);
+    }
+
+    /// The counts in words.
+    public String summary() {
+        return ("%d changes were replayed, %d are listed for you, and %d were pruned before another"
+                        + " replica had them")
+                .formatted(reissued, putAside, pruned);
+    }
+
+    ReissueProgress with(long reissued, long putAside) {
         return new ReissueProgress(
                 of, this.reissued + reissued, this.putAside + putAside, pruned, finished);
     }
 
-    public ReissueProgress withPruned(long dots) {
+    ReissueProgress withPruned(long dots) {
         return new ReissueProgress(of, reissued, putAside, pruned + dots, finished);
     }
 
-    public ReissueProgress atEnd() {
+    ReissueProgress atEnd() {
         return new ReissueProgress(of, reissued, putAside, pruned, true);
     }
 }

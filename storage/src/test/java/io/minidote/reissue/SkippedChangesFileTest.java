@@ -1,7 +1,9 @@
-package io.minidote.node;
+package io.minidote.reissue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.minidote.crdt.Key;
+import io.minidote.storage.ArrayDisk;
 import io.minidote.base.Bytes;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.Dot;
@@ -27,7 +29,7 @@ class SkippedChangesFileTest {
         var text =
                 "title:\n    %1$s:7 %2$s\n    %1$s:70000 short\n\ntitle:\n    %1$s:9 half\n"
                         .formatted(replica, "ä\r".repeat(100_000));
-        var disk = new FaultyStorage("a").log();
+        var disk = new ArrayDisk();
         disk.create("done-again.txt.new", 0).write(0, StandardCharsets.UTF_8.encode(text));
 
         try (var file = new SkippedChangesFile(disk)) {
@@ -51,10 +53,13 @@ class SkippedChangesFileTest {
         var escaped = "é\\n\\n    a:9 \\u000d\\u001b[2J\\u009b\\u2028\\u202e\n";
         var replica = new ReplicaId("a", 1);
         var effect =
-                new Effect<>(0, Nodes.SET, new AddWinsSet.Operation.Add(List.of(Bytes.of("x"))));
+                new Effect<>(
+                        0,
+                        new Key<>(Bytes.of("bucket"), Bytes.of("set"), AddWinsSet.TYPE),
+                        new AddWinsSet.Operation.Add(List.of(Bytes.of("x"))));
         Transaction changes = new Transaction.Changes(List.of(effect));
         var none = VectorClock.EMPTY;
-        var disk = new FaultyStorage("a").log();
+        var disk = new ArrayDisk();
 
         try (var file = new SkippedChangesFile(disk);
                 var created = new CreatedKeysFile(disk)) {
@@ -74,7 +79,7 @@ class SkippedChangesFileTest {
 
     @Test
     void theSummaryOfALaterSuccessorReplacesTheEarlierOne() throws IOException {
-        var disk = new FaultyStorage("a").log();
+        var disk = new ArrayDisk();
         for (var counts : List.of("1000000 changes were replayed", "1 was")) {
             try (var file = new SkippedChangesFile(disk)) {
                 file.incomplete(new Dot(new ReplicaId("a", 1), 3));

@@ -1,0 +1,94 @@
+package io.minidote.reissue;
+
+import io.minidote.clock.ReplicaId;
+import io.minidote.state.View;
+import io.minidote.storage.ArchivedLog;
+import io.minidote.storage.Archives;
+import io.minidote.storage.OperationLog;
+import io.minidote.transaction.ReissuedDots;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Tells which replicas of a node have their updates in which archive, and what they have reissued.
+final class Lineage {
+
+    private final Archives archives;
+
+    Lineage(Archives archives) {
+        this.archives = archives;
+    }
+
+    /// The archived log of `of`; empty if an operator has deleted it.
+    Optional<ArchivedLog> log(ReplicaId of) {
+        // A folder without snapshots stands for theirs if an operator has deleted it.
+        return archives.logAside(of)
+                .map(log -> new ArchivedLog(log, archives.snapshotsAside(of).orElse(log)));
+    }
+
+    /// The replicas whose updates are in the archive of `of`: itself, and earlier replicas that
+    /// continued as a new one on the same data. The oldest is first.
+    List<ReplicaId> origins(ReplicaId of) {
+        var archived = archives.setAside();
+        var origins = new ArrayList<ReplicaId>();
+        for (var each : archives.earlier()) {
+            origins.add(each);
+            if (each.equals(of)) {
+                break;
+            }
+            if (archived.contains(each)) {
+                origins.clear();
+            }
+        }
+        return origins;
+    }
+
+    /// The replicas whose updates are in any archive.
+    List<ReplicaId> allOrigins() {
+        return archives.setAside().stream().flatMap(each -> origins(each).stream()).toList();
+    }
+
+    /// The earlier replicas of this node after `of`: each of them may have reissued its updates.
+    List<ReplicaId> since(ReplicaId of) {
+        var earlier = archives.earlier();
+        return List.copyOf(earlier.subList(earlier.indexOf(of) + 1, earlier.size()));
+    }
+
+    /// The point of the fork, if `origin` was archived as a copy.
+    Optional<Divergence> divergence(ReplicaId origin) throws IOException {
+        if (!archives.setAside().contains(origin)) {
+            return Optional.empty();
+        }
+        var since = since(origin);
+        var next = since.isEmpty() ? archives.replica() : since.getFirst();
+        return Divergence.read(archives.notesOn(origin), origin, next);
+    }
+
+    /// Reads the reissues so far from the logs of all successors.
+    ///
+    /// @param present the log of the present replica
+    ReissuedDots reissuedDots(View view, OperationLog present) throws IOException {
+        var dots = new ReissuedDots();
+        var inUse = new ArrayList<>(archives.earlier());
+        inUse.add(archives.replica());
+        var archived = archives.setAside();
+        for (var each : archived) {
+            divergence(each).ifPresent(point -> dots.copied(point.of(), point.copy()));
+            var log = log(each);
+            if (log.isPresent() && !each.equals(archived.getFirst())) {
+                for (var successor : origins(each)) {
+                    log.get().addReissues(successor, dots);
+                }
+            }
+            inUse.subList(0, inUse.indexOf(each) + 1).clear();
+        }
+        var name = archives.replica().name();
+        if (view.membership().reissued().keySet().stream().anyMatch(of -> of.name().equals(name))) {
+            for (var successor : inUse) {
+                ArchivedLog.addReissues(present, successor, dots);
+            }
+        }
+        return dots;
+    }
+}

@@ -1,0 +1,290 @@
+package io.minidote.reissue;
+
+import static java.util.Objects.requireNonNull;
+
+import io.minidote.base.Invariant;
+import io.minidote.broadcast.Tagged;
+import io.minidote.clock.Dot;
+import io.minidote.clock.ReplicaId;
+import io.minidote.crdt.Key;
+import io.minidote.membership.Bans;
+import io.minidote.membership.CommonPast;
+import io.minidote.membership.LevelHold;
+import io.minidote.membership.RunHistory;
+import io.minidote.membership.Upgrade;
+import io.minidote.replica.ReissueResult;
+import io.minidote.replica.ReissueResult.Remark;
+import io.minidote.state.ArchivedKeys;
+import io.minidote.state.Move;
+import io.minidote.state.StrongKeys;
+import io.minidote.state.View;
+import io.minidote.storage.ArchivedLog;
+import io.minidote.transaction.Effect;
+import io.minidote.transaction.ReissuedDots;
+import io.minidote.transaction.Sections;
+import io.minidote.transaction.Transaction;
+import io.minidote.transaction.UnsentUpdate;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Reads the updates of one origin after its cut into batches, and stores the replica's remarks on
+/// them.
+final class OriginReissue implements Closeable {
+
+    /// A batch ends with this many bytes of frames.
+    private static final int BATCH_BYTES = 1 << 18;
+
+    private static final String UNDECIDED =
+            "the disk was a copy, and the cluster may have this change from its original";
+
+    private static final String COMMAND =
+            "it is a command of an operator; give it again if it is still needed";
+
+    /// The keys that such commands change. All other reserved keys describe the forgotten replica.
+    private static final List<Key<?, ?, ?>> OF_COMMANDS =
+            List.of(Move.KEY, Bans.KEY, LevelHold.KEY, StrongKeys.KEY);
+
+    private final ReplicaId origin;
+    private final ArchiveNotes notes;
+    private final CommonPast.Bounds common;
+    private final Optional<Divergence> divergence;
+
+    /// The replicas that may have reissued the updates before.
+    private final List<ReplicaId> since;
+
+    /// The replicas whose updates are in an archive.
+    private final List<ReplicaId> archived;
+
+    /// Both have followed exactly the updates before the batch.
+    private final ArchivedKeys keys;
+
+    private final ReissuedDots dots;
+
+    private final ArchivedLog.Cursor cursor;
+
+    /// The updates that are read and not passed, in the order of the log: the batch, the other
+    /// sections of its last frame, and a frame for which it had no room.
+    private final List<UnsentUpdate> batch = new ArrayList<>();
+
+    private final Deque<Tagged<Transaction>> sections = new ArrayDeque<>();
+    private ArchivedLog.@Nullable Entry ahead;
+
+    /// The length of the frame with the [#sections], and of the longest one in the batch.
+    private int frameBytes;
+
+    private int longestFrame;
+
+    /// An empty update with the last dot of the latest transaction after the cut; null once it is
+    /// in a batch.
+    private @Nullable Tagged<Transaction> end;
+
+    /// @param view has the origin as retired
+    OriginReissue(
+            ReplicaId origin,
+            ArchivedLog log,
+            Lineage lineage,
+            ArchiveNotes notes,
+            ReissuedDots dots,
+            View view)
+            throws IOException {
+        this.origin = origin;
+        this.notes = notes;
+        this.dots = dots;
+        var retired = requireNonNull(view.membership().retired().get(origin)).at();
+        var fork = lineage.divergence(origin);
+        common =
+                fork.isEmpty()
+                        ? new CommonPast.Bounds(retired, retired)
+                        : commonPast(log, fork.get(), view);
+        Invariant.check(
+                common.certain() <= Math.min(retired, common.possible()),
+                "%s is retired at %d, and shares %s with the cluster",
+                origin,
+                retired,
+                common);
+        divergence = fork.map(point -> point.after(common.certain()));
+        // The name of a copy is none of the earlier replicas, so its updates wait for all of them.
+        since = lineage.since(fork.map(Divergence::copy).orElse(origin));
+        archived = lineage.allOrigins();
+        keys = log.keysSeen(origin, common.certain());
+        cursor = log.open(origin);
+    }
+
+    /// Proves from the data which events of a copy the cluster has.
+    private static CommonPast.Bounds commonPast(ArchivedLog log, Divergence fork, View view)
+            throws IOException {
+        var past = new CommonPast(fork.of());
+        var _ = log.read(fork.of(), past::add);
+        return past.bounds(
+                fork.common(),
+                RunHistory.read(view.read(RunHistory.key(fork.of())).value()),
+                view.membership());
+    }
+
+    /// The request for the updates that are not passed yet; empty if none is left.
+    ///
+    /// @param most the number of updates in a batch
+    Optional<Return.Step.Reissue> request(int most) throws IOException {
+        if (batch.isEmpty()) {
+            fill(most);
+        }
+        return batch.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Return.Step.Reissue(batch, dots, keys, longestFrame));
+    }
+
+    /// A full batch ends at once, so that a large update is not kept while the next is read.
+    private void fill(int most) throws IOException {
+        longestFrame = 0;
+        var bytes = 0L;
+        while (batch.size() < most) {
+            if (!sections.isEmpty()) {
+                longestFrame = Math.max(longestFrame, frameBytes);
+                addSection(sections.remove());
+                continue;
+            }
+            if (!batch.isEmpty() && bytes >= BATCH_BYTES) {
+                return;
+            }
+            var next = ahead == null ? nextAfterCut() : ahead;
+            if (next == null) {
+                addEnd();
+                return;
+            }
+            bytes += next.frameBytes();
+            if (!batch.isEmpty() && bytes > BATCH_BYTES) {
+                ahead = next;
+                return;
+            }
+            ahead = null;
+            frameBytes = next.frameBytes();
+            split(next.whole());
+        }
+    }
+
+    private ArchivedLog.@Nullable Entry nextAfterCut() throws IOException {
+        var next = cursor.next();
+        while (next != null && next.whole().first().counter() <= common.certain()) {
+            next = cursor.next();
+        }
+        return next;
+    }
+
+    /// A reissue is passed over if its original is in an archive, which was read before.
+    private void split(Tagged<Transaction> whole) throws IOException {
+        end = emptyEnd(whole);
+        if (whole.payload() instanceof Transaction.Reissued reissue
+                && archived.contains(dots.nameInEffects(reissue.of()))) {
+            add(whole, reissue).close();
+            return;
+        }
+        if (whole.payload() instanceof Transaction.Assembled(var parts) && parts > 0) {
+            notes.listIncomplete(whole);
+        }
+        sections.addAll(Sections.split(whole));
+    }
+
+    /// Earlier releases have listed single changes, so the rest of an update may be open.
+    private void addSection(Tagged<Transaction> section) throws IOException {
+        var named = divergence.map(point -> point.renamed(section)).orElse(section);
+        var changes =
+                named.payload()
+                        .only(effect -> !Upgrade.isAnnouncement(effect.key()) || isCommand(effect));
+        var update =
+                named.with(
+                        changes.only(effect -> !notes.lists(named.first().plus(effect.offset()))));
+        var open = update.payload().effects().size();
+        if (open < changes.effects().size()) {
+            notes.foundListed(origin, named, changes.effects().size() - open);
+        }
+        var unsent = add(update, section.payload());
+        if (open == 0) {
+            unsent.close();
+        } else if (update.first().counter() <= common.possible()) {
+            list(unsent, UNDECIDED);
+        } else if (update.payload().effects().stream().anyMatch(OriginReissue::isCommand)) {
+            list(unsent, COMMAND);
+        }
+    }
+
+    private void list(UnsentUpdate unsent, String why) throws IOException {
+        notes.store(origin, new Remark(unsent, new TreeMap<>(Map.of(0, why)), true));
+    }
+
+    /// If the last event is not reissued, an empty update takes its place. So the members can
+    /// accept each clock that the forgotten replica has given to a client.
+    private void addEnd() {
+        if (end != null && divergence.isEmpty()) {
+            var _ = add(end, end.payload());
+        }
+        end = null;
+    }
+
+    private UnsentUpdate add(Tagged<Transaction> update, Transaction inArchive) {
+        batch.add(new UnsentUpdate(update, inArchive, since));
+        return batch.getLast();
+    }
+
+    /// Takes the answer to the latest request.
+    void take(ReissueResult result) throws IOException {
+        Invariant.check(
+                result.passed() <= batch.size(),
+                "the replica has passed %d of %d updates",
+                result.passed(),
+                batch.size());
+        var passed = batch.subList(0, result.passed());
+        for (var unsent : passed) {
+            if (unsent.isOpen()) {
+                notes.countReissued(unsent.update());
+            }
+        }
+        passed.clear();
+        for (var remark : result.remarks()) {
+            notes.store(origin, remark);
+        }
+        notes.addCreated(keys.takeCreated());
+    }
+
+    /// The number of changes that are not passed yet.
+    long changesLeft() {
+        return keys.unsentChanges();
+    }
+
+    /// Lists the updates after the cut that the log no longer has.
+    ///
+    /// @param view has all reissues
+    void finish(View view) throws IOException {
+        Invariant.check(
+                batch.isEmpty() && sections.isEmpty() && ahead == null && end == null,
+                "the reissue of %s ends before its log",
+                origin);
+        var first = common.certain() + 1;
+        if (cursor.wholeFrom() > first) {
+            notes.listPruned(new Dot(origin, first), cursor.wholeFrom() - 1, view);
+        }
+    }
+
+    private static Tagged<Transaction> emptyEnd(Tagged<Transaction> update) {
+        var dot = update.last();
+        var before = update.after().with(dot.replica(), dot.counter() - 1);
+        Transaction empty = new Transaction.Changes(List.of());
+        return new Tagged<>(dot, 1, before, before, update.time(), empty);
+    }
+
+    private static boolean isCommand(Effect<?, ?, ?> effect) {
+        return OF_COMMANDS.contains(effect.key());
+    }
+
+    @Override
+    public void close() throws IOException {
+        cursor.close();
+    }
+}
