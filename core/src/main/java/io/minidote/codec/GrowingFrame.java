@@ -2,6 +2,7 @@ package io.minidote.codec;
 
 import io.minidote.base.ByteWriter;
 import io.minidote.base.Bytes;
+import io.minidote.base.Invariant;
 import io.minidote.broadcast.Frame;
 import io.minidote.broadcast.Head;
 import io.minidote.broadcast.Tagged;
@@ -104,6 +105,9 @@ public final class GrowingFrame {
             Optional<RequestRecord> id,
             List<Announcement> messages,
             long most) {
+        Invariant.check(
+                more.isEmpty() || more.getFirst().offset() >= dots,
+                "a request would take a dot of an earlier one in its transaction");
         var earlier = out.length();
         var replicas = out.replicas();
         var isSection = hasSections && dots > 0 && !more.isEmpty();

@@ -16,6 +16,7 @@ import io.minidote.engine.failover.FailoverHandler;
 import io.minidote.engine.write.RoomQueue.Stage;
 import io.minidote.engine.write.Writer;
 import io.minidote.execution.Parts;
+import io.minidote.execution.StateAudit;
 import io.minidote.life.Permits;
 import io.minidote.life.Work;
 import io.minidote.membership.JoinDecision;
@@ -521,6 +522,14 @@ public final class Replica {
     /// The work that this replica may do after the latest step.
     public Permits permits() {
         return context.life.permits();
+    }
+
+    /// Checks the invariants that are too costly for a node, between two steps. The simulator calls
+    /// it. It changes nothing that a step could tell.
+    public void audit() {
+        if (!mergeHandler.hasHandedOver()) {
+            StateAudit.check(context.state, context.delivered());
+        }
     }
 
     /// Whether clients are served.

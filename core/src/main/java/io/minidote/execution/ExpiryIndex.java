@@ -15,6 +15,7 @@ import io.minidote.state.View;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -81,6 +82,13 @@ public final class ExpiryIndex {
     /// True if nothing expires.
     public boolean isEmpty() {
         return keys.isEmpty() && maps.isEmpty();
+    }
+
+    /// Checks that it has exactly those of all keys that expire, or have fields that do.
+    void audit(Map<Location, Slot> all) {
+        keys.audit(all);
+        maps.audit(all);
+        showing.audit(all);
     }
 
     /// Adds a key of a saved state.

@@ -3,6 +3,7 @@ package io.minidote.execution;
 import static java.util.Objects.requireNonNull;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Invariant;
 import io.minidote.base.LongSet;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.SortedPairs;
@@ -80,6 +81,7 @@ public final class KeyExpiryIndex {
         var address = address(bucket, location);
         if (from != NONE) {
             bucket.entries--;
+            Invariant.check(bucket.entries >= 0, "a key leaves an index of expiries that lacks it");
             if (deferred.isEmpty()) {
                 entries.removeSoon(from, address);
             } else if (!entries.remove(from, address)
@@ -111,6 +113,26 @@ public final class KeyExpiryIndex {
     /// Does the work that [#enter] has left to the next query.
     void settle() {
         entries.settle();
+    }
+
+    /// Checks that it has an entry for each of all keys that has a time, and no other entry.
+    void audit(Map<Location, Slot> all) {
+        var indexed = new ArrayList<List<Long>>();
+        entries.walk(LEFT_OVER, (time, address) -> indexed.add(List.of(time, address)));
+        deferred.walk(LEFT_OVER, (time, address) -> indexed.add(List.of(time, address)));
+        all.forEach((location, slot) -> {
+            var address =
+                    ExpiryFront.address(
+                            PersistentMap.place(location.bucket()),
+                            (int) PersistentMap.place(location.key()));
+            var time = times.of(slot, address);
+            Invariant.check(
+                    time == NONE || indexed.remove(List.of(time, address)),
+                    "%s expires at %s, but the index lacks that",
+                    location,
+                    time);
+        });
+        Invariant.check(indexed.isEmpty(), "the index has expiries of no key: %s", indexed);
     }
 
     private Numbered bucketOf(Bytes name) {

@@ -1,5 +1,6 @@
 package io.minidote.execution;
 
+import io.minidote.base.Invariant;
 import io.minidote.base.Quota;
 import io.minidote.clock.VectorClock;
 import io.minidote.crdt.Key;
@@ -84,6 +85,14 @@ final class Stabilizer {
     /// Adds an unstable key of a saved or merged state.
     void enter(Location location, Slot slot) {
         filed.add(location, slot);
+    }
+
+    /// Checks that a sweep will find a key if it is unstable.
+    void audit(Location location, Slot slot) {
+        Invariant.check(
+                !slot.isUnstable() || listed.contains(location) || filed.has(location, slot),
+                "%s is unstable, but neither listed nor filed",
+                location);
     }
 
     /// Whether no sweep is to come unless more events become stable.

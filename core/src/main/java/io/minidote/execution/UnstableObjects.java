@@ -48,6 +48,16 @@ public final class UnstableObjects {
         }
     }
 
+    /// Whether each unstable object at a key is in the index.
+    boolean has(Location location, Slot slot) {
+        for (var i = 0; i < slot.size(); i++) {
+            if (slot.state(i).isUnstable() && !dots.containsKey(location.object(slot.type(i)))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     public int size() {
         return dots.size();
     }

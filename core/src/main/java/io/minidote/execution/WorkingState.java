@@ -286,6 +286,10 @@ public final class WorkingState implements BaseState {
         return more;
     }
 
+    Stabilizer stabilizer() {
+        return stabilizer;
+    }
+
     ObjectsBuilder builder() {
         return objects;
     }

@@ -1,6 +1,7 @@
 package io.minidote.state;
 
 import io.minidote.base.Bytes;
+import io.minidote.base.Invariant;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.HybridTime;
@@ -352,6 +353,7 @@ public final class ObjectsBuilder implements Weighed {
         countLatest();
         touched.forEach(this::finishBucket);
         touched.clear();
+        Invariant.check(weight >= 0, "the objects would have a negative weight");
         latestSlot = Slot.EMPTY;
         latest = Optional.empty();
         return new Objects(buckets.build(), weight, counts, counted, maker);

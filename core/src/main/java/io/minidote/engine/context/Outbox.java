@@ -196,6 +196,11 @@ public final class Outbox {
                             "the view would go back from %s to %s",
                             published.clock(),
                             view.clock());
+                    Invariant.check(
+                            view.stable().covers(published.stable()),
+                            "the stable clock would go back from %s to %s",
+                            published.stable(),
+                            view.stable());
                     published = view;
                 } else {
                     released.add(action);

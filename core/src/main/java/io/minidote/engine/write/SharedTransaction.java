@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.minidote.base.Bytes;
 import io.minidote.base.Capability;
+import io.minidote.base.Invariant;
 import io.minidote.broadcast.OwnFrame;
 import io.minidote.broadcast.Tagged;
 import io.minidote.clock.CausalWriter;
@@ -107,6 +108,14 @@ final class SharedTransaction implements TransactionBuilder.Sharing {
         var after = context.delivered();
         var start =
                 new Stamp(first, first, view == null ? after : view.clock(), context.time.next());
+        if (view != null) {
+            Invariant.check(
+                    after.covers(view.clock()) && view.clock().covers(context.stability.stable()),
+                    "a transaction has seen %s, which must lie between the stable %s and %s",
+                    view.clock(),
+                    context.stability.stable(),
+                    after);
+        }
         // A clock may have been corrected since: what the view hides stays hidden.
         var expiry = context.followExpiry();
         var now = view == null ? expiry : expiry.max(view.time());

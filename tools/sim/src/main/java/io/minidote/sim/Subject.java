@@ -82,6 +82,11 @@ public interface Subject {
     static Subject real(ReplicaId self, Settings settings, SavedState saved) {
         var replica = new Replica(self, settings, saved);
         return new Subject() {
+            /// A broken index or sum stays broken, so few audits find as much as many.
+            private static final int AUDIT_EVERY = 200;
+
+            private int steps;
+
             /// A replica has no status before its first step.
             private boolean hasBegun;
 
@@ -108,7 +113,11 @@ public interface Subject {
             @Override
             public List<Action> step(List<Input> inputs, StepLimit limit) {
                 hasBegun = true;
-                return replica.step(inputs, limit);
+                var actions = replica.step(inputs, limit);
+                if (++steps % AUDIT_EVERY == 0) {
+                    replica.audit();
+                }
+                return actions;
             }
 
             @Override
