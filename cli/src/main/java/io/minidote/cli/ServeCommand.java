@@ -40,8 +40,10 @@ import picocli.CommandLine.Spec;
             "Examples:",
             "  minidote serve",
             "  minidote serve --redis-port 7000 --data-dir /var/lib/minidote",
-            "  minidote serve --node-name a --nodes a@10.0.0.1:7800,b@10.0.0.2:7800",
-            "  minidote serve --node-name c --peer-host 10.0.0.3 --join 10.0.0.1:7800",
+            "  minidote serve --node-name a --nodes a@10.0.0.1:7800,b@10.0.0.2:7800 \\",
+            "      --redis-password-file password",
+            "  minidote serve --node-name c --peer-host 10.0.0.3 --join 10.0.0.1:7800 \\",
+            "      --redis-password-file password",
             "  minidote serve --print-config"
         },
         modelTransformer = ServeCommand.Settings.class)

@@ -97,7 +97,7 @@ class EarlyLoginTest {
             assertThat(status(joining, "default:stored")).isEqualTo(503);
             assertThat(status(joining, "app:pw")).isEqualTo(503);
 
-            try (var _ = Server.open(settings(0, Map.of()))) {
+            try (var _ = Server.open(settings(0, Map.of("peer.password", "own")))) {
                 assertThat(user.readLine()).isEqualTo("+OK");
                 assertThat(second.readLine()).isEqualTo("+OK");
                 ownRequests.write("INCR n\r\n".getBytes(UTF_8));

@@ -317,21 +317,23 @@ class SecuredServerTest {
         }
     }
 
-    /// As the configurations do that are shipped.
-    @Test
-    void aNodeCanRefuseToOpenUnprotectedPorts() {
+    @ParameterizedTest
+    @ValueSource(strings = {"redis", "http", "peer"})
+    void aNodeRefusesToOpenUnprotectedPorts(String port) {
         var said =
                 Said.by(
                         "serve",
-                        "--unprotected-ports",
-                        "refuse",
-                        "--redis-host",
-                        "0.0.0.0",
+                        "--redis-port",
+                        "0",
+                        "--http-port",
+                        "0",
+                        "--%s-host".formatted(port),
+                        "192.0.2.1",
                         "--data-dir",
                         folder.resolve("data").toString());
         assertThat(said.exitCode()).isEqualTo(ExitCode.USAGE.number());
         assertThat(said.err())
-                .contains("redis.host is 0.0.0.0", "redis.password-file", "unprotected-ports");
+                .contains(port + ".host is 192.0.2.1", ".password-file", "unprotected-ports");
     }
 
     @Test

@@ -48,10 +48,17 @@ class ServeTest {
 
     @Test
     void anUnknownHostIsNamed() {
-        var redis = serve("--redis-host", "no.such.invalid");
+        var redis = serve("--redis-host", "no.such.invalid", "--redis-password", "x");
         assertThat(redis.exitCode()).isEqualTo(ExitCode.PORT_IN_USE.number());
         assertThat(redis.err()).contains("no.such.invalid:0: there is no host of that name");
-        var peer = serve("--node-name", "a", "--nodes", "a@no.such.invalid:1,b@127.0.0.1:1");
+        var peer =
+                serve(
+                        "--node-name",
+                        "a",
+                        "--nodes",
+                        "a@no.such.invalid:1,b@127.0.0.1:1",
+                        "--peer-password",
+                        "x");
         assertThat(peer.exitCode()).isEqualTo(ExitCode.PORT_IN_USE.number());
         assertThat(peer.err()).contains("no.such.invalid:1: there is no host of that name");
     }

@@ -83,7 +83,9 @@ public enum Capability {
     EDGES(7),
 
     /// A batch of updates names the run of the update before it.
-    CHAINED_BATCHES(8);
+    CHAINED_BATCHES(8),
+    /// Peers without TLS prove a password.
+    PEER_PASSWORDS(8);
 
     private final int level;
 

@@ -6,6 +6,7 @@ import io.minidote.http.HttpDoor;
 import io.minidote.http.HttpDoorOptions;
 import io.minidote.node.Configuration;
 import io.minidote.node.Node;
+import io.minidote.node.PortWarnings;
 import io.minidote.node.Setting;
 import io.minidote.node.report.Build;
 import java.io.IOException;
@@ -24,6 +25,8 @@ public final class EmbeddedPorts implements AutoCloseable {
         this.node = node;
         var configuration =
                 node.configuration().withClientLimits(node.configuration().memoryPlan().base());
+        PortWarnings.checkClients(
+                configuration, configuration.isSet(Setting.REDIS_PORT), opensHttp(configuration));
         security = DoorSecurity.of(configuration);
         var port =
                 new RedisPort(
@@ -53,6 +56,7 @@ public final class EmbeddedPorts implements AutoCloseable {
     }
 
     /// @throws IOException if a port is in use
+    /// @throws io.minidote.node.WrongConfiguration if `unprotected-ports` refuses a port
     public static EmbeddedPorts open(Node node) throws IOException {
         NettyVersion.demand();
         return new EmbeddedPorts(node);

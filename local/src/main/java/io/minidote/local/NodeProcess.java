@@ -124,6 +124,10 @@ public final class NodeProcess {
             command.add("--http-port");
             command.add(place.httpPort().map(port -> Integer.toString(port)).orElse("off"));
         }
+        if (!place.host().startsWith("127.") && !settings.contains("--unprotected-ports")) {
+            // The address is in a network of namespaces that the caller has made.
+            command.addAll(List.of("--unprotected-ports", "allow"));
+        }
         command.addAll(settings);
         var builder =
                 new ProcessBuilder(command)

@@ -17,6 +17,7 @@ import java.util.TreeSet;
 /// @param edges the roles of the members that are edges, by name
 /// @param unfit the state that keeps this hub from serving edges, such as `is loading`
 /// @param cuts the peers behind a cut of a [CuttableLink]. No uplink crosses a cut
+/// @param allProvePasswords whether the cluster's format level rules out members of release 0.8
 public record Standing(
         long cluster,
         SortedSet<String> members,
@@ -24,12 +25,13 @@ public record Standing(
         Set<String> banned,
         Map<String, Role> edges,
         Optional<String> unfit,
-        Set<String> cuts) {
+        Set<String> cuts,
+        boolean allProvePasswords) {
 
     public static final Standing NONE = new Standing(0, new TreeSet<>());
 
     public Standing(long cluster, SortedSet<String> members) {
-        this(cluster, members, "", Set.of(), Map.of(), Optional.empty(), Set.of());
+        this(cluster, members, "", Set.of(), Map.of(), Optional.empty(), Set.of(), false);
     }
 
     public Standing {
@@ -52,6 +54,7 @@ public record Standing(
     }
 
     Standing withCuts(Set<String> peers) {
-        return new Standing(cluster, members, shard, banned, edges, unfit, peers);
+        return new Standing(
+                cluster, members, shard, banned, edges, unfit, peers, allProvePasswords);
     }
 }

@@ -46,6 +46,8 @@ interface AllSettings
                     PEER_HOST,
                     PEER_PORT,
                     PEER_ADVERTISE,
+                    PEER_PASSWORD,
+                    PEER_PASSWORD_FILE,
                     PEER_TLS_CERTIFICATE,
                     PEER_TLS_KEY,
                     PEER_TLS_CA,

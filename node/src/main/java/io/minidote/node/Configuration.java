@@ -302,6 +302,14 @@ public final class Configuration {
         }
     }
 
+    private void demandOne(Setting<String> password, Setting<Optional<Path>> file) {
+        if (!get(password).isEmpty() && get(file).isPresent()) {
+            throw wrong(
+                    "%s (%s) and %s (%s) are both set: keep one",
+                    password, source(password), file, source(file));
+        }
+    }
+
     /// The map of `shard.name` and `shard.map`; empty without shards.
     public Optional<ShardMap> shards() {
         return ShardList.of(
@@ -351,12 +359,8 @@ public final class Configuration {
         demandPair(Setting.REDIS_TLS_CERTIFICATE, Setting.REDIS_TLS_KEY);
         demandPair(Setting.REDIS_TLS_KEY, Setting.REDIS_TLS_CERTIFICATE);
         demandPair(Setting.REDIS_TLS_CA, Setting.REDIS_TLS_CERTIFICATE);
-        if (!get(Setting.REDIS_PASSWORD).isEmpty()
-                && get(Setting.REDIS_PASSWORD_FILE).isPresent()) {
-            throw wrong(
-                    "redis.password (%s) and redis.password-file (%s) are both set: keep one",
-                    source(Setting.REDIS_PASSWORD), source(Setting.REDIS_PASSWORD_FILE));
-        }
+        demandOne(Setting.REDIS_PASSWORD, Setting.REDIS_PASSWORD_FILE);
+        demandOne(Setting.PEER_PASSWORD, Setting.PEER_PASSWORD_FILE);
         if (linked()) {
             try {
                 link(List.of());

@@ -53,9 +53,9 @@ interface DoorSettings {
             new Setting<>(
                     "unprotected-ports",
                     SettingType.oneOf(OpenPorts.Policy.class),
-                    OpenPorts.Policy.WARN,
-                    "what to do if other machines can reach a port that has no password, or peers"
-                            + " without TLS: warn, refuse to start, or allow");
+                    OpenPorts.Policy.REFUSE,
+                    "what to do if other machines can reach a port that asks for neither a password"
+                            + " nor a certificate: refuse to start, warn, or allow");
 
     Setting<Integer> DATABASES =
             new Setting<>(

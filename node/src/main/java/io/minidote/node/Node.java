@@ -158,7 +158,9 @@ public final class Node implements ReplicaAccess, AutoCloseable {
                 new LineOptions(
                         configuration.get(Setting.PEER_COMPRESSION),
                         configuration.get(Setting.PEER_MAX_RATE));
-        startOnDisk(configuration, options -> new JGroupsLink(options, line));
+        PortWarnings.checkPeers(configuration);
+        var password = ConfiguredPeerPassword.of(configuration);
+        startOnDisk(configuration, options -> new JGroupsLink(options, line, password));
     }
 
     private void startOnDisk(Configuration configuration, Function<LinkOptions, Link> links)

@@ -218,7 +218,8 @@ final class PeerReceiver implements Link.Receiver {
                 node.configuration.bans().refused(node.view().read(Bans.KEY)),
                 edges(membership),
                 node.configuration.isEdge() ? Optional.empty() : unfit(membership),
-                Set.of());
+                Set.of(),
+                Capability.PEER_PASSWORDS.isIn(node.view().level()));
     }
 
     /// The roles of the edges by name. Of two replicas with one name, the remaining one counts.

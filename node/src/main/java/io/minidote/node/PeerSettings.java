@@ -44,6 +44,19 @@ interface PeerSettings {
                             + "address in `nodes`, else `peer.host` and `peer.port`; for 0.0.0.0 "
                             + "the address that its connections come from");
 
+    Setting<String> PEER_PASSWORD =
+            new Setting<>(
+                    "peer.password",
+                    SettingType.SECRET,
+                    "",
+                    "the password that peers without TLS prove to each other; default: that of "
+                            + "`redis.password` or `redis.password-file`");
+
+    Setting<Optional<Path>> PEER_PASSWORD_FILE =
+            Setting.file(
+                    "peer.password-file",
+                    "a file whose first line is that password; read for each new connection");
+
     Setting<Optional<Path>> PEER_TLS_CERTIFICATE =
             Setting.file(
                     "peer.tls.certificate",

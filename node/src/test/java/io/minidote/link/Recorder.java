@@ -83,6 +83,20 @@ public final class Recorder implements Link.Receiver {
         standing = new Standing(cluster, new TreeSet<>(List.of(members)));
     }
 
+    /// The cluster has no member of release 0.8 any more.
+    public synchronized void upgrade() {
+        standing =
+                new Standing(
+                        standing.cluster(),
+                        standing.members(),
+                        "",
+                        standing.banned(),
+                        standing.edges(),
+                        standing.unfit(),
+                        Set.of(),
+                        true);
+    }
+
     /// The node refuses these names from now on.
     public synchronized void ban(String... names) {
         standing =
@@ -93,7 +107,8 @@ public final class Recorder implements Link.Receiver {
                         Set.of(names),
                         standing.edges(),
                         standing.unfit(),
-                        Set.of());
+                        Set.of(),
+                        standing.allProvePasswords());
     }
 
     /// These members are edges from now on.
@@ -106,7 +121,8 @@ public final class Recorder implements Link.Receiver {
                         standing.banned(),
                         edges,
                         standing.unfit(),
-                        Set.of());
+                        Set.of(),
+                        standing.allProvePasswords());
     }
 
     /// The node serves no edges from now on, or again.
@@ -119,7 +135,8 @@ public final class Recorder implements Link.Receiver {
                         standing.banned(),
                         standing.edges(),
                         why,
-                        Set.of());
+                        Set.of(),
+                        standing.allProvePasswords());
     }
 
     /// What was last said to be worth knowing.

@@ -1,6 +1,7 @@
 package io.minidote.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.minidote.link.MemoryNetwork;
 import java.io.IOException;
@@ -34,12 +35,23 @@ class OpenPortsTest {
     }
 
     @Test
-    void aPeerPortForOthersNeedsTls() {
+    void aPeerPortForOthersNeedsTlsOrAPassword() {
         var open = USUAL.with(Setting.PEER_HOST, "0.0.0.0");
         assertThat(PortWarnings.of(open))
                 .singleElement()
                 .asString()
-                .contains("peer.tls.certificate");
+                .contains("peer.tls.certificate", "peer.password-file");
+        assertThat(PortWarnings.of(open.with(Setting.PEER_PASSWORD, "secret"))).isEmpty();
+        assertThat(PortWarnings.of(open.with(Setting.REDIS_PASSWORD, "secret"))).isEmpty();
+    }
+
+    /// No machine has this address, so a node that tries to listen fails in another way.
+    @Test
+    void aProgramOpensNoUnprotectedPeerPortByDefault(@TempDir Path folder) {
+        var open = USUAL.with(Setting.DATA_DIR, folder).with(Setting.PEER_HOST, "192.0.2.1");
+        assertThatThrownBy(() -> Node.open(open))
+                .isInstanceOf(WrongConfiguration.class)
+                .hasMessageContainingAll("peer.host is 192.0.2.1", "unprotected-ports");
     }
 
     /// The node itself opens no Redis port.

@@ -71,6 +71,8 @@ record IdleSettings(Configuration configuration, @Nullable ClassLoader classes) 
             return unless(
                     ports.contains(Setting.REDIS_PORT),
                     "has no effect without minidote.redis.port");
+        } else if (key.startsWith("redis.password") && configuration.linked()) {
+            return Optional.empty(); // peers prove it
         } else if (OF_BOTH_PORTS.matcher(key).matches()) {
             return unless(
                     !ports.isEmpty(),

@@ -2,7 +2,6 @@ package io.minidote.spring;
 
 import io.minidote.api.Minidote;
 import io.minidote.api.Session;
-import io.minidote.node.PortWarnings;
 import io.minidote.node.Setting;
 import java.io.IOException;
 import java.util.List;
@@ -48,7 +47,6 @@ public class MinidoteAutoConfiguration {
                         .setLogLevel("io.minidote", level);
             }
             if (!settings.isInMemory()) {
-                PortWarnings.check(configuration);
                 return closer.add(Minidote.open(configuration));
             }
             // A test overrides the properties of a cluster with this one switch.
@@ -58,7 +56,6 @@ public class MinidoteAutoConfiguration {
                             .with(Setting.WRITE_COPIES, 1)
                             .with(Setting.WRITE_SITES, 1)
                             .with(Setting.STRONG_VOTERS, List.of());
-            PortWarnings.check(alone);
             return closer.add(Minidote.inMemory(alone));
         }
 

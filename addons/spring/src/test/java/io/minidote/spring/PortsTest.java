@@ -114,11 +114,8 @@ class PortsTest {
     }
 
     @Test
-    void anUnprotectedPortCanBeRefused() {
-        Programs.inMemory(
-                        "minidote.redis.port=0",
-                        "minidote.redis.host=0.0.0.0",
-                        "minidote.unprotected-ports=refuse")
+    void anUnprotectedPortIsRefused() {
+        Programs.inMemory("minidote.redis.port=0", "minidote.redis.host=192.0.2.1")
                 .run(context ->
                         assertThat(context)
                                 .getFailure()

@@ -124,7 +124,7 @@ public final class Server implements AutoCloseable {
 
     private static DoorSecurity security(Configuration configuration) {
         try {
-            PortWarnings.check(configuration);
+            PortWarnings.checkClients(configuration, true, true);
             return DoorSecurity.of(configuration);
         } catch (WrongConfiguration wrong) {
             throw CommandFailed.usage(wrong);
@@ -196,6 +196,8 @@ public final class Server implements AutoCloseable {
             node.start(configuration);
         } catch (CorruptFile | OtherFormat | UnusableDirectory refused) {
             throw new CommandFailed(ExitCode.DATA_REFUSED, message(refused), refused);
+        } catch (WrongConfiguration wrong) {
+            throw CommandFailed.usage(wrong);
         } catch (UnusableTls wrong) {
             throw new CommandFailed(ExitCode.USAGE, message(wrong), wrong);
         } catch (FileSystemException unusable) {

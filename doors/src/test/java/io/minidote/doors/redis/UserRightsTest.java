@@ -342,7 +342,26 @@ class UserRightsTest {
                 var client = new RespClient(door.address())) {
             assertThat(client.ask("ACL", "SETUSER", "bob"))
                     .startsWith("-ERR users can be changed once all members run this release");
-            assertThat(client.ask("CONFIG", "SET", "requirepass", "mine")).isEqualTo("+OK");
+        }
+    }
+
+    /// It would protect neither the peers, nor this node after a restart.
+    @Test
+    void aPasswordIsNotSetForOneRunOfOneNode() throws IOException {
+        var node = Replicas.running("a").node("a");
+        try (var door =
+                        RedisDoor.open(
+                                RedisDoorOptions.at(0), node, Admin.none(), NodeInfo.none());
+                var client = new RespClient(door.address())) {
+            assertThat(client.ask("CONFIG", "SET", "requirepass", "mine"))
+                    .startsWith("-ERR")
+                    .contains("redis.password-file")
+                    .doesNotContain("mine");
+            assertThat(client.ask("CONFIG", "SET", "requirepass", "")).isEqualTo("+OK");
+
+            door.users().password(Optional.of(Bytes.of("configured")));
+            assertThat(client.ask("CONFIG", "SET", "requirepass", "")).startsWith("-ERR");
+            assertThat(door.users().hasPassword()).isTrue();
         }
     }
 

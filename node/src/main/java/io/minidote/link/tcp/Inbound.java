@@ -56,6 +56,14 @@ final class Inbound {
 
     private volatile @Nullable Reversed reversed;
 
+    /// Present once the caller has begun to prove the password.
+    private volatile PeerPassword.@Nullable Challenges challenges;
+
+    private volatile LinkFrame.@Nullable Proof proof;
+
+    /// Whether the caller was admitted without a proof, as a possible node of release 0.8.
+    private volatile boolean isExempt;
+
     /// Whether they would understand a refusal.
     private boolean greeted;
 
@@ -120,6 +128,10 @@ final class Inbound {
         return asked;
     }
 
+    boolean isExempt() {
+        return isExempt;
+    }
+
     void certified(X509Certificate shown) {
         certificate = shown;
     }
@@ -147,7 +159,10 @@ final class Inbound {
         if (why != null) {
             return Optional.of(why);
         }
-        return introduced() || asked ? Optional.empty() : Optional.of("it left without a hello");
+        // A challenge alone asks whether this node knows passwords.
+        return introduced() || asked || challenges != null && proof == null
+                ? Optional.empty()
+                : Optional.of("it left without a hello");
     }
 
     /// Reads one frame of `length` bytes and hands on what is in it.
@@ -261,15 +276,50 @@ final class Inbound {
                     throw new Refused("expected one hello, found a second");
             case LinkFrame.Hello hello -> {
                 greeted = true;
+                demandPassword(hello);
                 greet(hello);
             }
+            case LinkFrame.Challenge(var random) when !greeted -> {
+                greeted = true;
+                if (self.password().isEmpty()) {
+                    throw new Refused(
+                            "it proves a password, and %s has none for its peers"
+                                    .formatted(self.name()));
+                }
+                var own = PeerPassword.challenge();
+                challenges = new PeerPassword.Challenges(random, own);
+                answer(new LinkFrame.Challenge(own));
+            }
+            case LinkFrame.Proof shown when challenges != null && proof == null -> proof = shown;
             case LinkFrame.Foreign(var version) -> {
                 greeted = true;
                 throw new Refused(
-                        "it speaks version %d of the peer protocol, %s version %d"
+                        (Refusals.OTHER_VERSION + "%s version %d")
                                 .formatted(version, self.name(), LinkFrame.VERSION));
             }
             default -> throw new Refused("expected a hello as the first frame, found another");
+        }
+    }
+
+    /// Checks the caller's proof, and sends that of this node.
+    private void demandPassword(LinkFrame.Hello hello) throws IOException {
+        if (self.password().isEmpty()) {
+            return;
+        }
+        var password = self.password().get();
+        var posed = challenges;
+        var shown = proof;
+        if (posed == null || shown == null) {
+            if (!password.exempts(hello.from(), self.standing().get())) {
+                throw new Refused(
+                        "%s admits only peers that prove its password: give %s the same redis.password-file or peer.password-file, and a release after 0.8"
+                                .formatted(self.name(), hello.from().name()));
+            }
+            isExempt = true;
+        } else if (password.isRight(shown, PeerPassword.Side.CALLER, posed, hello)) {
+            answer(password.proof(PeerPassword.Side.CALLED, posed, hello));
+        } else {
+            throw new Refused(hello.from().name() + " has another password for its peers");
         }
     }
 
@@ -347,7 +397,7 @@ final class Inbound {
 
     private void received(Peer from, LinkFrame frame, Link.Receiver receiver) throws IOException {
         switch (frame) {
-            case LinkFrame.Hello _, LinkFrame.Foreign _ ->
+            case LinkFrame.Hello _, LinkFrame.Foreign _, LinkFrame.Challenge _, LinkFrame.Proof _ ->
                     throw new Refused("expected one hello, found a second");
             case LinkFrame.Welcome _, LinkFrame.Refusal _, LinkFrame.Receipt _, LinkFrame.Kept _ ->
                     throw new Refused("expected what a peer says, found an answer");

@@ -28,6 +28,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -87,13 +88,33 @@ public final class JGroupsLink implements Link {
         this(options, line, Lookup.SYSTEM);
     }
 
+    /// @param password gives the password that all peers must prove, for each new connection
+    public JGroupsLink(LinkOptions options, LineOptions line, Optional<Supplier<String>> password) {
+        this(options, line, password, Lookup.SYSTEM);
+    }
+
     JGroupsLink(LinkOptions options, LineOptions line, Lookup lookup) {
+        this(options, line, Optional.empty(), lookup);
+    }
+
+    private JGroupsLink(
+            LinkOptions options,
+            LineOptions line,
+            Optional<Supplier<String>> password,
+            Lookup lookup) {
         this.options = options;
         this.lookup = lookup;
         refusals = new Refusals(options.self().name());
         tls = options.tls().map(files -> new Tls(options.self().name(), options.role(), files));
         var process = Introduction.extended(RANDOM.nextInt());
-        self = new LocalPeer(options, line, process, tls, relay::standing);
+        self =
+                new LocalPeer(
+                        options,
+                        line,
+                        process,
+                        tls,
+                        password.map(PeerPassword::new),
+                        relay::standing);
         peers = new Peers(self, relay, this::begin, this::end);
         discovery = new PeerDiscovery(self, peers, lookup, refusals, relay, closed);
         admission = new CallerAdmission(self, peers, discovery);
@@ -328,7 +349,7 @@ public final class JGroupsLink implements Link {
             while (!closed.await(WATCH_MILLIS, TimeUnit.MILLISECONDS)) {
                 var standing = relay.standing();
                 edges = standing.edges().keySet();
-                Optional.ofNullable(server).ifPresent(PeerServer::watch);
+                Optional.ofNullable(server).ifPresent(it -> it.watch(standing));
                 discovery.watch();
                 peers.watch(standing);
                 uplink.ifPresent(it -> it.watch(standing));

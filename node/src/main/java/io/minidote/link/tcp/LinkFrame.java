@@ -15,7 +15,8 @@ import java.util.function.Function;
 
 /// A unit of data on a connection between two nodes. The first frame is a [Hello], and is answered
 /// by a [Welcome] or a [Refusal]; everything else goes the way of the hello, except a [Receipt] and
-/// [Kept]. On an edge's way back, the two directions are swapped after the welcome.
+/// [Kept]. On an edge's way back, the two directions are swapped after the welcome. Nodes with a
+/// [PeerPassword] begin with a [Challenge] each, and send a [Proof] before hello and welcome.
 ///
 /// [Piece], [Ping], [Receipt] and [Packed] are the *extended frames*. They are sent only between
 /// nodes whose introductions show that they read them.
@@ -33,6 +34,9 @@ public sealed interface LinkFrame {
     /// The version of an edge's hello and welcome, which also have its site. So a release without
     /// edges refuses an edge, and names the reason.
     int EDGE_VERSION = 4;
+
+    /// The version of a challenge. A release without passwords refuses it, and names this number.
+    int CHALLENGE_VERSION = 5;
 
     /// The most one frame may have, so the most that is allocated for a claimed length.
     int MAX_BYTES = 128 << 10;
@@ -86,6 +90,12 @@ public sealed interface LinkFrame {
             this(from, to, Way.DIRECT);
         }
     }
+
+    /// Random bytes that the other side's [Proof] must cover.
+    record Challenge(Bytes random) implements LinkFrame {}
+
+    /// Shows that the sender has the password.
+    record Proof(Bytes mac) implements LinkFrame {}
 
     /// A hello, a welcome or a refusal of another version, of which no more can be read.
     record Foreign(int version) implements LinkFrame {}
@@ -179,6 +189,14 @@ public sealed interface LinkFrame {
                 } else if (!from.shard().isEmpty()) {
                     out.writeText(from.shard());
                 }
+            }
+            case Challenge(var random) -> {
+                begin(out, 1, CHALLENGE_VERSION);
+                out.writeRaw(random);
+            }
+            case Proof(var mac) -> {
+                out.writeByte(15);
+                out.writeRaw(mac);
             }
             case Foreign(var version) -> begin(out, 1, version);
             case Welcome(var from) -> write(out, 5, from);
@@ -281,14 +299,14 @@ public sealed interface LinkFrame {
         }
         var kind = in.readByte();
         return switch (kind) {
-            case 1 -> readVersioned(in, from -> readHello(from, in));
+            case 1 -> readFirst(in, readVersion(in));
             case 2 -> new Beat(in.readBoolean());
             case 3 -> readMessages(in);
             case 4 -> {
                 var last = in.readBoolean();
                 yield new PlainPiece(in.readRaw(in.remaining()), last);
             }
-            case 5 -> readVersioned(in, Welcome::new);
+            case 5 -> readVersioned(in, readVersion(in), Welcome::new);
             case 6 -> new Refusal(readVersion(in), readWhy(in));
             case 7 -> new Known(readAddresses(in));
             case 8 -> readPiece(in, 0, 0);
@@ -301,7 +319,8 @@ public sealed interface LinkFrame {
             case 12 -> readPiece(in, readNumber(in), readLength(in));
             case 13 -> readKept(in);
             case 14 -> new Neighbours(readAddresses(in));
-            default -> throw in.malformed(4, "a kind of frame, 1 to 14", Integer.toString(kind));
+            case 15 -> new Proof(in.readRaw(PeerPassword.PROOF_BYTES));
+            default -> throw in.malformed(4, "a kind of frame, 1 to 15", Integer.toString(kind));
         };
     }
 
@@ -340,9 +359,15 @@ public sealed interface LinkFrame {
         return in.readByte() << 8 | in.readByte();
     }
 
+    private static LinkFrame readFirst(ByteReader in, int version) {
+        return version == CHALLENGE_VERSION && in.remaining() == PeerPassword.CHALLENGE_BYTES
+                ? new Challenge(in.readRaw(in.remaining()))
+                : readVersioned(in, version, from -> readHello(from, in));
+    }
+
     /// What follows the version belongs to the version, so of another one nothing more is read.
-    private static LinkFrame readVersioned(ByteReader in, Function<Introduction, LinkFrame> ours) {
-        var version = readVersion(in);
+    private static LinkFrame readVersioned(
+            ByteReader in, int version, Function<Introduction, LinkFrame> ours) {
         if (version == VERSION) {
             return ours.apply(readIntroduction(in));
         }

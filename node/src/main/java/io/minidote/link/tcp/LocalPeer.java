@@ -20,11 +20,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param process random, the same from the start of the link to its end
 /// @param tls how it shows that it is one of us, where peers speak TLS
+/// @param password how it shows that without TLS
 record LocalPeer(
         LinkOptions options,
         LineOptions line,
         long process,
         Optional<Tls> tls,
+        Optional<PeerPassword> password,
         Supplier<Standing> standing) {
 
     String name() {

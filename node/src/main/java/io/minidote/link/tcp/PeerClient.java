@@ -20,6 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jgroups.Address;
 import org.jgroups.blocks.cs.Connection;
 import org.jgroups.blocks.cs.Receiver;
@@ -37,11 +38,21 @@ final class PeerClient extends TcpClient implements SendingEnd, TlsSockets.Liste
     /// upper half of its length.
     private static final int TLS_ALERT = 0x1503;
 
+    private static final String SAME_PASSWORD =
+            "give all nodes the same redis.password-file or peer.password-file";
+
     final long openedAt = System.nanoTime();
 
     private final LocalPeer self;
+    private final InetAddress host;
     private final Place place;
+    private final Duration connect;
     private final CompletableFuture<LinkFrame> answer;
+
+    /// The answer to this node's challenge. Any other end of the handshake completes it, too.
+    private final CompletableFuture<LinkFrame> challenge = new CompletableFuture<>();
+
+    private volatile LinkFrame.@Nullable Proof proof;
     private volatile Runnable ended = () -> {};
 
     private final LinkFrame.Way way;
@@ -69,9 +80,19 @@ final class PeerClient extends TcpClient implements SendingEnd, TlsSockets.Liste
     PeerClient(LocalPeer self, InetAddress host, Place place, LinkFrame.Way way, Duration connect) {
         super(null, 0, host, place.port(), true);
         this.self = self;
+        this.host = host;
         this.place = place;
+        this.connect = connect;
         this.way = way;
         this.answer = new CompletableFuture<>();
+        var _ =
+                answer.whenComplete((frame, failed) -> {
+                    if (failed == null) {
+                        challenge.complete(frame);
+                    } else {
+                        challenge.completeExceptionally(failed);
+                    }
+                });
         usePeerConnections(false);
         deferClientBinding(true);
         socketConnectionTimeout((int) connect.toMillis());
@@ -124,29 +145,40 @@ final class PeerClient extends TcpClient implements SendingEnd, TlsSockets.Liste
     /// @param to the expected node; empty for any
     /// @return the node that answered
     Introduction introduce(String to, long nanos) throws Exception {
+        var password = self.password();
+        if (password.isPresent()
+                && (self.standing().get().allProvePasswords() || knowsPasswords(nanos))) {
+            return welcomed(to, prove(password.get(), to, nanos));
+        }
+        var node = welcomed(to, exchange(() -> hello(to), answer, nanos));
+        password.ifPresent(it -> it.answeredWithoutProof(node));
+        return node;
+    }
+
+    private LinkFrame.Hello hello(String to) {
+        var introduction = self.over(localAddress());
+        own = introduction.address();
+        return new LinkFrame.Hello(introduction, to, way);
+    }
+
+    /// Connects, sends the first frame, and waits for its answer.
+    private LinkFrame exchange(
+            Supplier<LinkFrame> first, CompletableFuture<LinkFrame> reply, long nanos)
+            throws Exception {
         try {
             start();
-            var introduction = self.over(localAddress());
-            own = introduction.address();
-            write(new LinkFrame.Hello(introduction, to, way).encode(LinkFrame.MAX_HELLO_BYTES));
+            write(first.get().encode(0));
         } catch (Exception broken) {
             if (!answer.isCompletedExceptionally()) {
                 throw broken;
             }
         }
+        return await(reply, nanos);
+    }
+
+    private LinkFrame await(CompletableFuture<LinkFrame> reply, long nanos) throws Exception {
         try {
-            return switch (answer.get(nanos, TimeUnit.NANOSECONDS)) {
-                case LinkFrame.Welcome(var introduction) -> {
-                    demand(to.isEmpty() ? introduction.name() : to, introduction.role());
-                    yield introduction;
-                }
-                case LinkFrame.Refusal(_, var why) -> throw new Refused(why);
-                case LinkFrame.Foreign(var version) ->
-                        throw new Refused(
-                                "it speaks version %d of the peer protocol, %s version %d"
-                                        .formatted(version, self.name(), LinkFrame.VERSION));
-                default -> throw new IOException("expected a welcome from " + place);
-            };
+            return reply.get(nanos, TimeUnit.NANOSECONDS);
         } catch (TimeoutException silent) {
             throw new IOException("no answer from %s to our hello".formatted(place), silent);
         } catch (ExecutionException broken) {
@@ -154,6 +186,62 @@ final class PeerClient extends TcpClient implements SendingEnd, TlsSockets.Liste
                     ? refused
                     : new IOException(broken.getCause());
         }
+    }
+
+    private Introduction welcomed(String to, LinkFrame reply) throws IOException {
+        return switch (reply) {
+            case LinkFrame.Welcome(var introduction) -> {
+                demand(to.isEmpty() ? introduction.name() : to, introduction.role());
+                yield introduction;
+            }
+            case LinkFrame.Refusal(_, var why) -> throw new Refused(why);
+            case LinkFrame.Foreign(var version) ->
+                    throw new Refused(
+                            (Refusals.OTHER_VERSION + "%s version %d")
+                                    .formatted(version, self.name(), LinkFrame.VERSION));
+            default -> throw new IOException("expected a welcome from " + place);
+        };
+    }
+
+    /// Asks on a connection of its own, because release 0.8 closes it after a challenge.
+    private boolean knowsPasswords(long nanos) throws Exception {
+        var probe = new PeerClient(self, host, place, LinkFrame.Way.DIRECT, connect);
+        try {
+            var first = new LinkFrame.Challenge(PeerPassword.challenge());
+            return !isOfEarlierRelease(probe.exchange(() -> first, probe.challenge, nanos));
+        } finally {
+            probe.abandon();
+        }
+    }
+
+    private static boolean isOfEarlierRelease(LinkFrame reply) {
+        return reply instanceof LinkFrame.Refusal(_, var why)
+                && why.startsWith(Refusals.OTHER_VERSION.formatted(LinkFrame.CHALLENGE_VERSION));
+    }
+
+    /// Returns the answer to the hello once both sides have proved the password. The words of a
+    /// refusal before that are not passed on, because some of them make this node act.
+    private LinkFrame prove(PeerPassword password, String to, long nanos) throws Exception {
+        var first = new LinkFrame.Challenge(PeerPassword.challenge());
+        var reply = exchange(() -> first, challenge, nanos);
+        if (!(reply instanceof LinkFrame.Challenge(var random))) {
+            throw new Refused(
+                    isOfEarlierRelease(reply)
+                            ? "its release can't prove the cluster's password: upgrade it"
+                            : "it has no password for its peers, and this node has one: "
+                                    + SAME_PASSWORD);
+        }
+        var challenges = new PeerPassword.Challenges(first.random(), random);
+        var hello = hello(to);
+        write(password.proof(PeerPassword.Side.CALLER, challenges, hello).encode(0));
+        write(hello.encode(0));
+        var verdict = await(answer, nanos);
+        var shown = proof;
+        if (shown == null
+                || !password.isRight(shown, PeerPassword.Side.CALLED, challenges, hello)) {
+            throw new Refused("it has another password for its peers: " + SAME_PASSWORD);
+        }
+        return verdict;
     }
 
     /// The address that [#introduce] has given for this node.
@@ -235,7 +323,12 @@ final class PeerClient extends TcpClient implements SendingEnd, TlsSockets.Liste
                         new Refused(
                                 "it speaks TLS, and this node does not: peer.tls.* must be set at all nodes or at none"));
             }
-            answer.complete(PeerAnswers.readFrame(in, length));
+            switch (PeerAnswers.readFrame(in, length)) {
+                case LinkFrame.Challenge posed when !challenge.isDone() ->
+                        challenge.complete(posed);
+                case LinkFrame.Proof shown when proof == null -> proof = shown;
+                case LinkFrame other -> answer.complete(other);
+            }
         }
 
         private void readFromHub(DataInput in, int length) throws IOException {

@@ -4,6 +4,7 @@ import static io.minidote.link.LinkLog.LOG;
 
 import io.minidote.link.HeapShortage;
 import io.minidote.link.Link;
+import io.minidote.link.Standing;
 import io.minidote.link.tls.Tls;
 import io.minidote.link.tls.TlsSockets;
 import java.io.DataInput;
@@ -169,13 +170,16 @@ final class PeerServer extends TcpServer {
         return inbounds.values().stream().flatMap(inbound -> inbound.uncertified().stream());
     }
 
-    /// Refuses callers that have been connected for too long without a hello.
-    void watch() {
+    /// Refuses callers that have been connected for too long without a hello. Ends the connections
+    /// without a proof of the password once all members can give one.
+    void watch(Standing standing) {
         var now = System.nanoTime();
         var limit = self.options().edgePace().handshake();
         inbounds.forEach((from, inbound) -> {
             if (!inbound.introduced() && now - inbound.openedAt > limit.toNanos()) {
                 turnAway(from, "no hello within %d s".formatted(limit.toSeconds()));
+            } else if (inbound.isExempt() && standing.allProvePasswords()) {
+                inbound.abandon();
             }
         });
     }

@@ -25,6 +25,9 @@ final class Refusals {
     /// follows. The caller reads that name, so the words are part of the protocol.
     static final String OTHER_NODE = "%s expected to find %s here, but this is ";
 
+    /// The refusal of another version of the protocol. The caller reads its beginning.
+    static final String OTHER_VERSION = "it speaks version %d of the peer protocol, ";
+
     /// A refused node asks again within this time.
     private static final long LATELY_NANOS = 6_000_000_000L;
 

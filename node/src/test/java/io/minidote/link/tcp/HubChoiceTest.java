@@ -26,7 +26,12 @@ class HubChoiceTest {
         var options = LinkOptions.of(new PeerAddress(name, "edge", 1), Role.edge(site), hubs);
         return new HubChoice(
                 new LocalPeer(
-                        options, LineOptions.USUAL, 1, Optional.empty(), () -> Standing.NONE));
+                        options,
+                        LineOptions.USUAL,
+                        1,
+                        Optional.empty(),
+                        Optional.empty(),
+                        () -> Standing.NONE));
     }
 
     @Test

@@ -47,6 +47,8 @@ class LinkFrameFuzzTest extends FuzzTarget {
             case LinkFrame.Neighbours(var addresses) ->
                     addresses.forEach(address -> presentable(address.toString()));
             case LinkFrame.Foreign _,
+                    LinkFrame.Challenge _,
+                    LinkFrame.Proof _,
                     LinkFrame.Beat _,
                     LinkFrame.Messages _,
                     LinkFrame.PlainPiece _,

@@ -154,11 +154,18 @@ final class TestEnvironment implements AutoCloseable {
         arena.cast().site(name).ifPresent(site -> settings.put("node.site", site));
         settings.putAll(
                 Map.of(
-                        "node.name", name,
-                        "nodes", all,
-                        "peer.host", network.host(name),
-                        "peer.port", Integer.toString(ports.peers()),
-                        "data.dir", folder.resolve(name).resolve("data").toString()));
+                        "node.name",
+                        name,
+                        "nodes",
+                        all,
+                        "peer.host",
+                        network.host(name),
+                        "unprotected-ports",
+                        "allow",
+                        "peer.port",
+                        Integer.toString(ports.peers()),
+                        "data.dir",
+                        folder.resolve(name).resolve("data").toString()));
         Files.createDirectories(folder.resolve(name));
         // This folder has no file of settings.
         return Minidote.open(Configuration.load(folder, Optional.empty(), Map.of(), settings));

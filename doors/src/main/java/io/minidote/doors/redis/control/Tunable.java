@@ -33,6 +33,9 @@ public record Tunable(
 
     private static final int LONGEST_NAMES = 1 << 16;
 
+    /// CONFIG GET shows it, but CONFIG SET refuses to change it.
+    private static final String PASSWORD = "requirepass";
+
     private static final Pattern NAME = Pattern.compile("[^,\\s]+");
 
     static final List<Tunable> ALL =
@@ -101,14 +104,15 @@ public record Tunable(
                     searchTimeout("search.timeout"),
                     searchTimeout("search-timeout"),
                     new Tunable(
-                            "requirepass",
-                            (_, _) -> Optional.empty(),
-                            door -> door.users().hasPassword() ? "(not shown)" : "",
+                            PASSWORD,
                             (door, password) ->
-                                    door.users()
-                                            .password(
-                                                    Optional.of(Bytes.of(password))
-                                                            .filter(each -> each.length() > 0))),
+                                    unless(
+                                            password.isEmpty() && !door.users().hasPassword(),
+                                            "it would hold only at this node, until it stops: set"
+                                                    + " redis.password-file at all nodes, or change"
+                                                    + " that file"),
+                            door -> door.users().hasPassword() ? "(not shown)" : "",
+                            (_, _) -> {}),
                     new Tunable(
                             KeyEvents.SETTING,
                             (_, letters) ->
@@ -128,7 +132,11 @@ public record Tunable(
     }
 
     static List<String> names() {
-        return ALL.stream().map(Tunable::name).sorted().toList();
+        return ALL.stream()
+                .map(Tunable::name)
+                .filter(name -> !name.equals(PASSWORD))
+                .sorted()
+                .toList();
     }
 
     /// In milliseconds; Redis has two names for it.
