@@ -1,6 +1,5 @@
 package io.minidote.sim;
 
-import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.replica.Input;
 import io.minidote.sim.checker.Event;
@@ -46,7 +45,7 @@ final class FaultInjector {
     private int upheavals;
     private int damages;
     private boolean over;
-    private boolean everyLinkWorks = true;
+    private boolean hasLeftChain;
 
     FaultInjector(
             Run run,
@@ -166,26 +165,18 @@ final class FaultInjector {
 
     /// Stops the faults, repairs their effects, and starts the nodes that are down.
     ///
-    /// In some runs only enough links work at the end for all nodes to receive everything through
-    /// others. Then no member can be forgotten, so none must need it.
+    /// In some runs only enough links work at first for all nodes to receive everything through
+    /// others.
     void stop() {
         over = true;
         freezes.stop();
         network.calm();
         if (nodes.hubs().size() > 2
-                && !run.roles.forgetsSoon()
                 && run.has(Feature.CUTS)
-                && !run.is(Setup.Kind.ONLY_SLOW)
-                && !Years.hasCalmVisits(run.setup)
-                && operator.isDone()
-                && nodes.stream().anyMatch(SimulatedNode::hasServed)
-                && nodes.stream().allMatch(FaultInjector::isSettled)
-                && chance.percent(50)
-                && nodes.stream().noneMatch(this::isForgotten)
-                && nodes.stream().noneMatch(this::mayBeCutOff)
-                && !edgeAwaitsRemovalAtEarlierLevel()) {
+                && !run.setup.isScripted()
+                && chance.percent(40)) {
             run.tally.add(Count.ENDED_AS_CHAIN);
-            everyLinkWorks = false;
+            hasLeftChain = true;
             network.healAll();
             var partition = Partition.of(nodes.hubs(), chance);
             partition.forEachCut((from, to) -> network.cutOneWay(from.name(), to.name()));
@@ -200,49 +191,9 @@ final class FaultInjector {
         raise();
     }
 
-    /// Whether a node has an empty disk, or has once been complete, knows of no forgetting in
-    /// progress, and has no archived updates that wait for one.
-    private static boolean isSettled(SimulatedNode node) {
-        var view = node.published();
-        return node.hasNothingAside()
-                && !node.hasUnreadDisk()
-                && (node.durable().isEmpty()
-                        || node.hasServed()
-                                && view.membership().cluster() != 0
-                                && view.membership().leaving().isEmpty());
-    }
-
-    /// At an earlier level, the removal of a replaced hub needs all links. The level rises only
-    /// after that removal, and no edge can join before.
-    private boolean edgeAwaitsRemovalAtEarlierLevel() {
-        var hubs = nodes.hubs();
-        return hubs.size() < nodes.size()
-                && hubs.stream().anyMatch(hub -> hub.durable().isEmpty())
-                && hubs.stream().noneMatch(hub -> Capability.EDGES.isIn(hub.published().level()));
-    }
-
-    /// Such a node may start over only when its witnesses hear the accusers, which needs their
-    /// links.
-    private boolean isForgotten(SimulatedNode node) {
-        return nodes.stream()
-                .anyMatch(other -> other.published().membership().isForgotten(node.self()));
-    }
-
-    /// The same holds for a member that another does not know while that has yet to forget a lost
-    /// replica. If the lost one has admitted it, the forgetting cuts off its join.
-    private boolean mayBeCutOff(SimulatedNode node) {
-        var running = nodes.stream().map(SimulatedNode::self).toList();
-        return node.hasServed()
-                && nodes.stream()
-                        .map(other -> other.published().membership())
-                        .anyMatch(known ->
-                                !known.contains(node.self())
-                                        && !running.containsAll(known.remaining()));
-    }
-
-    /// Whether all nodes hear each other directly at the end.
-    boolean everyLinkWorks() {
-        return everyLinkWorks;
+    /// Whether some nodes reach each other only through others after [#stop].
+    boolean hasLeftChain() {
+        return hasLeftChain;
     }
 
     /// Starts the nodes that are down. Archived effects of this release can be reissued only when

@@ -354,7 +354,7 @@ final class Network {
 
         @Override
         public boolean works(String one, String other) {
-            return !direction(one, other).cut && !direction(other, one).cut;
+            return Network.this.works(one, other);
         }
 
         @Override
@@ -421,6 +421,11 @@ final class Network {
                 cut(name, other);
             }
         }
+    }
+
+    /// Whether no direction of a link is cut.
+    boolean works(String one, String other) {
+        return !direction(one, other).cut && !direction(other, one).cut;
     }
 
     /// Whether a node neither receives anything nor reaches any other.

@@ -238,6 +238,11 @@ record Setup(long seed, Kind kind, Set<Feature> features) {
         return features.contains(feature);
     }
 
+    /// Whether the run has only the faults of its [Kind].
+    boolean isScripted() {
+        return kind != Kind.DRAWN && kind != Kind.FIXED && kind != Kind.ONLY_CACHE;
+    }
+
     boolean hasLargeKeys() {
         return isIn(seed, LARGE_KEYS_FROM);
     }

@@ -11,7 +11,6 @@ import io.minidote.replica.FailoverSettings.BarrierMode;
 import io.minidote.replica.Input;
 import io.minidote.replica.Response;
 import io.minidote.sim.checker.Event;
-import io.minidote.sim.checker.P8Available;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -91,7 +90,8 @@ final class SimulatedDoor {
         if (hasWaits()) {
             var barrier = run.setup.seed() / 2 % 2 == 0 ? BarrierMode.CHANGES : BarrierMode.OFF;
             node.hint(
-                    new Input.CatchUp(new FailoverSettings(P8Available.CATCH_UP, barrier, false)));
+                    new Input.CatchUp(
+                            new FailoverSettings(SmallSettings.CATCH_UP, barrier, false)));
             beginCatchUp();
         }
     }

@@ -1,10 +1,7 @@
 package io.minidote.sim;
 
+import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.concurrent.atomic.AtomicLong;
-import io.minidote.clock.ReplicaId;
-import io.minidote.clock.VectorClock;
-import io.minidote.membership.Membership;
 import io.minidote.replica.Intent;
 import io.minidote.sim.checker.Checker;
 import io.minidote.sim.checker.Checkers;
@@ -27,20 +24,9 @@ import java.util.stream.Stream;
 /// A cluster in one thread, from one seed.
 ///
 /// Clients read and write, the [FaultInjector] causes faults, and checkers test the promises. After
-/// a number of events the faults stop. Within a bounded time all replicas must then be complete and
-/// equal.
+/// a number of events the faults stop. Final phases then judge the progress: the cluster must
+/// become [Quiet], and answer the [Probes].
 public final class Simulation {
-
-    /// Maximum virtual time until all replicas are equal after the last fault.
-    private static final long QUIET_MICROS = 60_000_000;
-
-    /// Maximum number of these periods with slow links. A crash that was set for the next write can
-    /// come late, at the end of a state transfer. The transfer then needs its whole time again.
-    private static final int SLOW_ROUNDS = 3;
-
-    /// Additional time for the last reports. Work that began before the faults stopped, such as the
-    /// restoring of a disk, may end that state again.
-    private static final long LAST_REPORTS_MICROS = 500_000;
 
     /// Time that replicas need to notice a corrected clock.
     private static final long CLOCKS_COMPARED_MICROS = 7_000_000;
@@ -55,9 +41,6 @@ public final class Simulation {
 
     /// Maximum virtual time for the faults that are still in progress after the last step.
     private static final long LAST_FAULTS_MICROS = 300_000_000;
-
-    /// Maximum number of events at one virtual moment.
-    private static final int EVENTS_AT_ONCE = 200_000;
 
     private final SimulationOptions options;
     private final Run run;
@@ -78,8 +61,9 @@ public final class Simulation {
     private final TightMemory tightMemory;
     private final MovingClients movingClients;
     private final Years years;
-    private final AtomicLong events = new AtomicLong();
-    private int eventsAtOnce;
+    private final Pace pace;
+    private final Quiet quiet;
+    private final Probes probes;
 
     Simulation(SimulationOptions options, Subject.Maker maker, List<Checker> checkers) {
         this.options = options;
@@ -144,6 +128,20 @@ public final class Simulation {
         movingClients = new MovingClients(nodes, run, Feature.FAILOVER.chance(options.seed()));
         moveOperator = new MoveOperator(run, nodes, Feature.MOVE_HOLD.chance(options.seed()));
         years = new Years(run, nodes, network, operator, workload);
+        pace = new Pace(run.agenda);
+        probes = new Probes(run, pace, nodes, network);
+        quiet =
+                new Quiet(
+                        run,
+                        pace,
+                        nodes,
+                        List.of(
+                                Map.entry(
+                                        "the operator has a node to forget, or awaits an answer",
+                                        operator::isDone),
+                                Map.entry("an edge is away", network.uplinks::areAllBack),
+                                Map.entry("a move holds the writes", moveOperator::isDone),
+                                Map.entry("ballast fills the memory", tightMemory::isDone)));
         for (var node : nodes) {
             run.agenda.in(chance.between(0, 300_000), node::start);
         }
@@ -184,7 +182,7 @@ public final class Simulation {
 
     /// The number of events so far. Any thread may ask.
     long events() {
-        return events.get();
+        return pace.events();
     }
 
     SimulationResult run() {
@@ -252,60 +250,97 @@ public final class Simulation {
     }
 
     private void live() {
-        chooseClients();
-        var wrongClock = new WrongClock(run, nodes, network, sessions);
-        var crashLoop = new CrashLoop(run, nodes, network, sessions);
-        while (events() < run.setup.events(options.steps())) {
-            next();
-        }
-        finishFaults(() -> wrongClock.isBusy() || crashLoop.isBusy());
-        run.isCalm = true;
-        tightMemory.start();
-        faultInjector.stop();
-        stopClients();
-        strongOperator.ifPresent(it -> it.stop(faultInjector.everyLinkWorks()));
-        finishFaults(wrongClock::isMajorityPending);
-        sessions.forEach(Session::stop);
-        awaitQuiet();
+        injectFaults();
+        var isQuiet = heal();
+        run.tell(new Event.Healed(outcomes(), true));
+        isQuiet = isQuiet && probe();
         tightMemory.stop();
-        run.tell(new Event.Healed(outcomes(), faultInjector.everyLinkWorks()));
-        if (faultInjector.everyLinkWorks()
-                && Years.hasCalmVisits(run.setup)
-                && nodes.size() > 1
-                && quiet()) {
-            years.prepare();
-            awaitQuiet();
-            years.visitCalmly(this::runFor);
-            awaitQuiet();
-        }
-        if (faultInjector.everyLinkWorks() && quiet() && simultaneousCommands.scaleDown()) {
-            runFor(LAST_REPORTS_MICROS);
-            awaitQuiet();
-        }
+        isQuiet = isQuiet && visit() && scaleDown();
         var outcomes = outcomes();
-        run.tell(new Event.Ended(outcomes, faultInjector.everyLinkWorks()));
+        run.tell(new Event.Ended(outcomes, true));
         if (outcomes.stream().anyMatch(outcome -> FoldedTotals.areIn(outcome.view()))) {
             run.tally.add(Count.TOTALS_FOLDED);
         }
-        if (run.setup.looksAtClocks() && faultInjector.everyLinkWorks()) {
+        if (run.setup.looksAtClocks()) {
             lookAtClocks();
         }
-        if (run.has(Feature.EDGES) && faultInjector.everyLinkWorks()) {
+        if (run.has(Feature.EDGES)) {
             stayIdle();
-            if (options.faulty().isEmpty() && !run.has(Feature.SLOW_LINKS) && quiet()) {
+            if (options.faulty().isEmpty() && !run.has(Feature.SLOW_LINKS) && isQuiet) {
                 forgetAnEdge();
             }
         }
         options.faulty().ifPresent(this::turnFaulty);
     }
 
+    private void injectFaults() {
+        chooseClients();
+        var wrongClock = new WrongClock(run, nodes, network, sessions);
+        var crashLoop = new CrashLoop(run, nodes, network, sessions);
+        while (events() < run.setup.events(options.steps())) {
+            pace.next();
+        }
+        finishFaults(() -> !wrongClock.isBusy() && !crashLoop.isBusy());
+        run.isCalm = true;
+        tightMemory.start();
+        faultInjector.stop();
+        stopClients();
+        strongOperator.ifPresent(StrongOperator::stop);
+        finishFaults(() -> !wrongClock.isMajorityPending());
+        sessions.forEach(Session::stop);
+    }
+
+    /// Like the other final phases, it returns whether the cluster has become quiet.
+    private boolean heal() {
+        if (faultInjector.hasLeftChain()) {
+            if (quiet.awaitInChain(network)) {
+                strongOperator.ifPresent(it -> it.awaitDecisionsInChain(pace));
+            }
+            network.healAll();
+        }
+        if (!quiet.await("the faults")) {
+            return false;
+        }
+        run.sites.stopWrongRoutes();
+        strongOperator.ifPresent(it -> it.awaitAnswers(pace));
+        return strongOperator.isEmpty() || quiet.await("the last strong calls");
+    }
+
+    private boolean probe() {
+        probes.writeEverywhere("in a quiet cluster");
+        if (!run.setup.isScripted()) {
+            probes.cutAllOff();
+        }
+        return quiet.await("the probes");
+    }
+
+    private boolean visit() {
+        if (!Years.hasCalmVisits(run.setup) || nodes.size() == 1) {
+            return true;
+        }
+        years.prepare();
+        if (!quiet.await("the upgrade for the visits")) {
+            return false;
+        }
+        years.visitCalmly(pace::runFor);
+        return quiet.await("the visits");
+    }
+
+    private boolean scaleDown() {
+        if (!simultaneousCommands.scaleDown()) {
+            return true;
+        }
+        pace.runFor(Quiet.LAST_REPORTS_MICROS);
+        return quiet.await("the leaves");
+    }
+
     /// Lets the uplinks settle, and then runs for more than one of their intervals.
     private void stayIdle() {
         var greeting = SmallSettings.GREETING.toNanos() / 1_000;
         run.tell(new Event.Settling());
-        runFor(SETTLED_AFTER * greeting);
+        pace.runFor(SETTLED_AFTER * greeting);
         run.tell(new Event.IdleBegan());
-        runFor(IDLE_FOR * greeting);
+        pace.runFor(IDLE_FOR * greeting);
         run.tell(new Event.IdleEnded(IDLE_FOR));
     }
 
@@ -326,62 +361,11 @@ public final class Simulation {
             node.crash(false);
             node.stayDown(Integer.MAX_VALUE);
         }
-        runFor(SETTLED_AFTER * greeting);
+        pace.runFor(SETTLED_AFTER * greeting);
         operator.forget(nodes.hubs().getLast(), edge.self(), false, false);
-        runFor(SETTLED_AFTER * greeting);
+        pace.runFor(SETTLED_AFTER * greeting);
         var hubs = outcomes().stream().filter(it -> !run.roles.isEdge(it.at().name())).toList();
         run.tell(new Event.ForgottenWithoutDistantEdges(edge.self(), hubs));
-    }
-
-    private void awaitQuiet() {
-        for (var round = 0;
-                round < (run.has(Feature.SLOW_LINKS) || mergesLate() ? SLOW_ROUNDS : 1);
-                round++) {
-            var starts = starts();
-            if (becomesQuiet() || starts == starts()) {
-                return;
-            }
-        }
-    }
-
-    /// No link reports the cuts of a chain. So each node waits its whole patience for a merge in
-    /// place, and only then can pass the state on. A merge that does not fit is followed by a rest
-    /// of up to 135 s.
-    private boolean mergesLate() {
-        return run.has(Feature.MERGES_IN_PLACE)
-                && nodes.stream()
-                        .anyMatch(node ->
-                                node.hasTightMemory()
-                                        || (!faultInjector.everyLinkWorks() && node.awaitsMerge()));
-    }
-
-    private List<Long> starts() {
-        return nodes.stream().map(SimulatedNode::starts).toList();
-    }
-
-    private List<VectorClock> clocks() {
-        return nodes.stream().map(node -> node.published().clock()).toList();
-    }
-
-    private boolean becomesQuiet() {
-        var until = run.agenda.micros() + QUIET_MICROS;
-        do {
-            while (run.agenda.micros() < until && !quiet()) {
-                nextFew();
-            }
-            var before = List.of(starts(), clocks());
-            runFor(LAST_REPORTS_MICROS);
-            if (run.is(Setup.Kind.DRAWN)) {
-                // Many nodes are rarely idle at a given moment, although they only exchange
-                // reports.
-                while (run.agenda.micros() < until
-                        && !quiet()
-                        && before.equals(List.of(starts(), clocks()))) {
-                    nextFew();
-                }
-            }
-        } while (run.agenda.micros() < until && !quiet());
-        return quiet();
     }
 
     /// Restores the number of nodes, upgrades and connects all, and lets one turn faulty.
@@ -392,74 +376,25 @@ public final class Simulation {
         network.healAll();
         nodes.forEach(SimulatedNode::finishUpgrade);
         nodes.forEach(node -> node.limitMemory(MemoryLimit.NONE));
-        awaitQuiet();
-        runFor(2 * LAST_REPORTS_MICROS);
-        FaultyMember.act(run, nodes, network, fault, this::runFor);
+        quiet.await("the upgrade");
+        pace.runFor(2 * Quiet.LAST_REPORTS_MICROS);
+        FaultyMember.act(run, nodes, network, fault, pace::runFor);
     }
 
     /// Checks the time at all nodes, after all clocks have been corrected.
     private void lookAtClocks() {
-        runFor(CLOCKS_COMPARED_MICROS);
+        pace.runFor(CLOCKS_COMPARED_MICROS);
         nodes.forEach(SimulatedNode::inspect);
-        runFor(LAST_REPORTS_MICROS);
+        pace.runFor(Quiet.LAST_REPORTS_MICROS);
         run.tell(
                 new Event.ClocksRight(
                         DriftingClock.BEGINNING.plusNanos(run.agenda.micros() * 1_000)));
     }
 
-    private void runFor(long micros) {
-        var until = run.agenda.micros() + micros;
-        while (run.agenda.micros() < until) {
-            next();
+    private void finishFaults(BooleanSupplier areOver) {
+        if (!pace.runUntil(areOver, LAST_FAULTS_MICROS)) {
+            throw new PromiseBroken(SimulationResult.RUN_ENDS, "the last fault does not end");
         }
-    }
-
-    private void finishFaults(BooleanSupplier isBusy) {
-        var until = run.agenda.micros() + LAST_FAULTS_MICROS;
-        while (isBusy.getAsBoolean()) {
-            if (run.agenda.micros() > until) {
-                throw new PromiseBroken(SimulationResult.RUN_ENDS, "the last fault does not end");
-            }
-            next();
-        }
-    }
-
-    private void next() {
-        var before = run.agenda.micros();
-        events.incrementAndGet();
-        run.agenda.next();
-        eventsAtOnce = run.agenda.micros() == before ? eventsAtOnce + 1 : 0;
-        if (eventsAtOnce == EVENTS_AT_ONCE) {
-            throw new PromiseBroken(
-                    SimulationResult.RUN_ENDS, "the time stands still at %d µs".formatted(before));
-        }
-    }
-
-    private void nextFew() {
-        for (var i = 0; i < 20; i++) {
-            next();
-        }
-    }
-
-    /// Whether all nodes are members, have the same data, and have answered all requests.
-    private boolean quiet() {
-        var clock = nodes.iterator().next().published().clock();
-        return !clock.isEmpty()
-                && operator.isDone()
-                && network.uplinks.areAllBack()
-                && moveOperator.isDone()
-                && tightMemory.isDone()
-                && strongOperator.map(StrongOperator::isDone).orElse(true)
-                && nodes.stream()
-                        .allMatch(node ->
-                                node.isIdle()
-                                        && node.published().clock().equals(clock)
-                                        && isSettled(node.published().membership(), node.self()));
-    }
-
-    private boolean isSettled(Membership membership, ReplicaId self) {
-        return membership.remains(self)
-                && (membership.leaving().isEmpty() || !faultInjector.everyLinkWorks());
     }
 
     private List<Event.Outcome> outcomes() {

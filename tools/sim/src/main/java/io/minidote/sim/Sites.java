@@ -24,6 +24,7 @@ final class Sites {
     private final Run run;
     private final Chance chance;
     private final String layout;
+    private boolean hasWrongRoutes;
     private final SortedSet<ReplicaId> replicas = new TreeSet<>();
 
     /// The name of the node that a status has last shown as the source of another origin.
@@ -33,6 +34,12 @@ final class Sites {
         this.run = run;
         chance = Feature.SITES.chance(run.setup.seed());
         layout = run.has(Feature.SITES) ? chance.pick(LAYOUTS) : " ";
+        hasWrongRoutes = run.has(Feature.WRONG_ROUTES);
+    }
+
+    /// Wrong routes outlast the other faults: the cluster must become quiet with them.
+    void stopWrongRoutes() {
+        hasWrongRoutes = false;
     }
 
     /// The number of nodes at the beginning. Three may become up to five.
@@ -64,13 +71,11 @@ final class Sites {
                 && !of(from).equals(of(to))) {
             run.tell(new Event.Crossed(of(from), of(to), envelope));
         }
-        if (!run.has(Feature.WRONG_ROUTES) || !(message instanceof PeerMessage.Report report)) {
+        if (!hasWrongRoutes || !(message instanceof PeerMessage.Report report)) {
             return message;
         }
         replicas.add(envelope.from());
-        if (run.isCalm && !run.roles.areLinked(from, to)) {
-            return message; // the answers to wrong routes would count against an idle uplink
-        }
+
         if (!chance.percent(WRONG_PERCENT)) {
             return message;
         }

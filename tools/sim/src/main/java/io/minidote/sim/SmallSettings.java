@@ -14,6 +14,9 @@ final class SmallSettings {
 
     static final Duration GREETING = Duration.ofMillis(100);
 
+    /// `start.catch-up`
+    static final Duration CATCH_UP = Duration.ofMillis(700);
+
     private static final ExpirySettings EXPIRING = new ExpirySettings(Duration.ofMillis(40), 2);
 
     /// Longer than any jump of a clock and larger than any run, so every retry is recognised.

@@ -1,7 +1,8 @@
 package io.minidote.sim;
 
+import java.util.function.BooleanSupplier;
+import io.minidote.state.StrongFact;
 import io.minidote.base.Bytes;
-import io.minidote.base.Capability;
 import io.minidote.clock.ReplicaId;
 import io.minidote.clock.VectorClock;
 import io.minidote.replica.CallId;
@@ -20,8 +21,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
-/// Makes keys strong, at several nodes at once, and restarts their group. After the faults it asks
-/// every node until the group answers, and in some runs removes the rule.
+/// Makes keys strong, at several nodes at once, and restarts their group. In a quiet cluster it
+/// asks every node until the group answers, and in some runs removes the rule.
 final class StrongOperator {
     private static final long AGAIN_MICROS = 100_000;
 
@@ -36,19 +37,14 @@ final class StrongOperator {
     private final LeaseClient leases;
     private final List<StrongRule> rules = new ArrayList<>(List.of(Decision.RULE));
     private final Set<ReplicaId> answered = new TreeSet<>();
+
+    /// The nodes whose latest read has no answer yet.
+    private final Set<String> reading = new TreeSet<>();
+
     private final boolean isRash;
     private final boolean removes;
     private boolean isCalm;
-    private boolean isChain;
-    private boolean isDone;
-
-    private int rounds;
-
-    /// The updates that any node had at the first round.
-    private VectorClock backlog = VectorClock.EMPTY;
-
-    /// The members' updates among them that all nodes together had at the latest round.
-    private long delivered;
+    private ReplicaId latestGroup = new ReplicaId(StrongFact.GROUP_NAME, 0);
 
     StrongOperator(Run run, Nodes nodes, Chance chance, Workload workload) {
         this.run = run;
@@ -70,204 +66,134 @@ final class StrongOperator {
         run.agenda.in(AGAIN_MICROS, this::act);
     }
 
-    /// @param everyLinkWorks false if the nodes form a chain
-    void stop(boolean everyLinkWorks) {
+    void stop() {
         clients.forEach(StrongClient::stop);
         queues.stop();
         leases.stop();
         isCalm = true;
-        isChain = !everyLinkWorks;
-        // A node that is just starting shows nothing, but may have a group that needs a restart.
-        isDone =
-                nodes.stream()
-                        .map(SimulatedNode::published)
-                        .allMatch(view -> !view.clock().isEmpty() && view.strong().isEmpty());
-    }
-
-    boolean isDone() {
-        return isDone;
     }
 
     private void act() {
-        if (isDone) {
+        if (isCalm) {
             return;
         }
         run.agenda.in(AGAIN_MICROS, this::act);
+        addRules();
+        if (isRash && chance.percent(3)) {
+            restart(chance.pick(nodes.hubs()));
+        }
+    }
+
+    private void addRules() {
         for (var node : nodes.hubs()) {
             if (node.published().strong().isEmpty() && chance.percent(60)) {
                 rules.forEach(rule ->
                         ask(node, id -> new Input.ChangeRule(id, rule, true), Asker.NOBODY));
             }
         }
-        if (isCalm) {
-            probe();
-        } else if (isRash && chance.percent(3)) {
-            restart(chance.pick(nodes.hubs()));
-        }
     }
 
-    private void probe() {
-        var members = new TreeSet<>(nodes.stream().map(SimulatedNode::self).toList());
+    /// The group of a quiet cluster must answer at every node. One that has lost its majority must
+    /// do so after a restart.
+    void awaitAnswers(Pace pace) {
         var node = chance.pick(nodes.hubs());
-        if (isChain && !nodes.stream().allMatch(each -> servesInChain(each, node, members))) {
-            isDone = true;
+        if (node.published().strong().isEmpty()) {
             return;
         }
-        if (hasBacklog() || !node.published().membership().members().equals(members)) {
-            return;
-        }
-        if (answered.containsAll(members)
-                || onlyWrongRoutesDelay(members)
-                || !Capability.STRONG_KEYS.isIn(node.published().level())) {
-            isDone = true;
-            if (removes && !isChain) {
-                var isForced = chance.percent(30);
-                for (var rule : rules) {
-                    ask(
-                            node,
-                            id ->
-                                    isForced
-                                            ? new Input.ChangeRule(id, rule, false)
-                                            : new Input.RemoveRule(id, rule),
-                            Asker.NOBODY);
-                }
-            }
-        } else if ((!isMajorityKeptDown()
-                        && !awaitsMerge()
-                        && !awaitsDonor()
-                        && !onlyAwaitsDisk()
-                        && !beginAwaitsDisk()
-                        && !catchesUp(members)
-                        && ++rounds == PATIENCE)
-                || needsRestart(node, members)) {
-            node.published().strong().group().ifPresent(group -> run.tell(stuck(group, members)));
-            rounds = 0;
+        if (!isAnswered(pace, () -> hasLostMajority(node) && silent(node).isEmpty())) {
+            run.tell(new Event.GroupStuck(group(node), hasLostMajority(node), silent(node)));
             restart(node);
-            isDone = isChain;
-        } else {
-            nodes.stream()
-                    .filter(each -> !answered.contains(each.self()))
-                    .forEach(this::readNewest);
+            if (!isAnswered(pace, () -> false)) {
+                run.tell(new Event.GroupStuck(group(node), false, List.of()));
+            }
+        }
+        if (removes) {
+            var isForced = chance.percent(30);
+            for (var rule : rules) {
+                ask(
+                        node,
+                        id ->
+                                isForced
+                                        ? new Input.ChangeRule(id, rule, false)
+                                        : new Input.RemoveRule(id, rule),
+                        Asker.NOBODY);
+            }
         }
     }
 
-    /// [WrongClock] keeps all nodes but one down for seconds, also after the other faults.
-    private boolean isMajorityKeptDown() {
-        var hubs = nodes.hubs();
-        return 2 * hubs.stream().filter(SimulatedNode::isKeptDown).count() > hubs.size();
-    }
-
-    /// No link reports the cuts of a chain, so a member behind one seems to pause. A node then
-    /// waits long for its turn to merge in place, and its calls need that state. The same holds for
-    /// a forgotten node, whose requests for a turn get no answer, and for the nodes behind it.
-    private boolean awaitsMerge() {
-        return (isChain || nodes.stream().anyMatch(this::isForgottenElsewhere))
-                && run.has(Feature.MERGES_IN_PLACE)
-                && nodes.stream()
-                        .anyMatch(node -> !answered.contains(node.self()) && node.awaitsMerge());
-    }
-
-    private boolean isForgottenElsewhere(SimulatedNode node) {
-        return nodes.stream()
-                .anyMatch(other -> other.published().membership().isForgotten(node.self()));
-    }
-
-    /// A node keeps a part of a state for a while if a cut of the chain hides its donor. Meanwhile
-    /// it passes no updates on.
-    private boolean awaitsDonor() {
-        return isChain && nodes.stream().anyMatch(SimulatedNode::awaitsDonor);
-    }
-
-    /// A node whose routes stay wrong pulls the group's transactions, which can take longer than
-    /// `strong.timeout`. After the whole patience, the answers at most nodes show that the group
-    /// decides.
-    private boolean onlyWrongRoutesDelay(Set<ReplicaId> members) {
-        return rounds == PATIENCE - 1
-                && run.tally.of(Count.ROUTE_ALTERED) > 0
-                && 2 * members.stream().filter(answered::contains).count() > members.size();
-    }
-
-    /// A node replies only when it has caught up, and rests after a state that its disk had no room
-    /// for. All other nodes must have their answers.
-    private boolean onlyAwaitsDisk() {
-        return nodes.stream()
-                .allMatch(node -> answered.contains(node.self()) || node.lacksDiskForState());
-    }
-
-    /// Whether a node has delivered members' updates of the backlog since the latest round. The
-    /// begin of a group and its calls wait for those.
-    private boolean catchesUp(Set<ReplicaId> members) {
-        var clocks = nodes.stream().map(node -> node.published().clock()).toList();
-        if (backlog.isEmpty()) {
-            backlog = clocks.stream().reduce(VectorClock.EMPTY, VectorClock::join);
+    /// A group that has begun must decide in a chain, too. The way to the far end may be longer
+    /// than `strong.timeout`, so a node needs no answer if it has got a later decision. A member
+    /// can't know the data of all others there, so it may have no advice.
+    void awaitDecisionsInChain(Pace pace) {
+        var node = chance.pick(nodes.hubs());
+        if (!servesInChain(node) || hasLostMajority(node)) {
+            return;
         }
-        var before = delivered;
-        delivered =
-                clocks.stream()
-                        .map(clock -> VectorClock.meet(List.of(clock, backlog)))
-                        .flatMapToLong(clock -> members.stream().mapToLong(clock::get))
-                        .sum();
-        return delivered > before;
+        var group = group(node);
+        var before = node.published().clock().get(group);
+        for (var round = 0; round < PATIENCE; round++) {
+            var waiting =
+                    nodes.stream()
+                            .filter(it ->
+                                    !answered.contains(it.self())
+                                            && it.published().clock().get(group) <= before)
+                            .toList();
+            if (waiting.isEmpty()) {
+                return;
+            }
+            waiting.forEach(this::readNewest);
+            pace.runFor(AGAIN_MICROS);
+        }
+        run.tell(new Event.GroupStuck(group, hasLostMajority(node), List.of()));
     }
 
-    /// A group begins when all members know it, and so waits for a node that rests after a full
-    /// disk.
-    private boolean beginAwaitsDisk() {
-        return nodes.stream().anyMatch(SimulatedNode::lacksDiskForState)
-                && nodes.stream()
-                        .map(SimulatedNode::published)
-                        .allMatch(view ->
-                                view.strong().group().map(view.clock()::get).orElse(0L) == 0);
+    /// @param isHopeless ends the wait early
+    private boolean isAnswered(Pace pace, BooleanSupplier isHopeless) {
+        answered.clear();
+        for (var round = 1; !answered.containsAll(members()); round++) {
+            if (round > PATIENCE || round > PATIENCE / 10 && isHopeless.getAsBoolean()) {
+                return false;
+            }
+            nodes.stream().filter(it -> !answered.contains(it.self())).forEach(this::readNewest);
+            pace.runFor(AGAIN_MICROS);
+        }
+        return true;
     }
 
-    /// In a chain a member can't know the data of all others, so it may have no advice.
-    private Event.GroupStuck stuck(ReplicaId group, Set<ReplicaId> members) {
+    /// The members that have not advised a restart.
+    private List<ReplicaId> silent(SimulatedNode node) {
+        return run.groups.withoutAdvice(group(node), members());
+    }
+
+    private Set<ReplicaId> members() {
+        return new TreeSet<>(nodes.stream().map(SimulatedNode::self).toList());
+    }
+
+    /// The group that a node names. One that is down names none.
+    private ReplicaId group(SimulatedNode node) {
+        node.published().strong().group().ifPresent(named -> latestGroup = named);
+        return latestGroup;
+    }
+
+    private boolean hasLostMajority(SimulatedNode node) {
+        var group = group(node);
         var decided =
-                nodes.stream()
-                        .mapToLong(node -> node.published().clock().get(group))
-                        .max()
-                        .orElse(0);
-        return new Event.GroupStuck(
-                group,
-                run.groups.hasLostMajority(group, members)
-                        || run.groups.hasLostKeepers(group, members, decided),
-                isChain ? List.of() : run.groups.withoutAdvice(group, members));
-    }
-
-    /// Whether all members rightly advise a restart. A longer wait would test nothing.
-    private boolean needsRestart(SimulatedNode node, Set<ReplicaId> members) {
-        return run.is(Setup.Kind.DRAWN)
-                && rounds >= PATIENCE / 10
-                && node.published()
-                        .strong()
-                        .group()
-                        .map(group -> stuck(group, members))
-                        .filter(it -> it.isExcused() && it.withoutAdvice().isEmpty())
-                        .isPresent();
-    }
-
-    /// A strong call waits for the updates that it depends on, and those may queue on a slow link,
-    /// behind the large values of a cache, or before a full memory. Further calls would only
-    /// lengthen that queue.
-    private boolean hasBacklog() {
-        return (run.has(Feature.SLOW_LINKS)
-                        || run.has(Feature.EVICTION)
-                        || nodes.stream().anyMatch(SimulatedNode::hasTightMemory))
-                && nodes.stream().map(node -> node.published().clock()).distinct().count() > 1;
+                nodes.stream().mapToLong(it -> it.published().clock().get(group)).max().orElse(0);
+        return run.groups.hasLostMajority(group, members())
+                || run.groups.hasLostKeepers(group, members(), decided);
     }
 
     /// In a chain a group can't begin, and members can't change: both need the reports of all.
-    private static boolean servesInChain(
-            SimulatedNode node, SimulatedNode other, Set<ReplicaId> members) {
+    private boolean servesInChain(SimulatedNode node) {
         var view = node.published();
-        var group = view.strong().group();
-        return view.membership().remaining().equals(members)
-                && view.membership().members().equals(members)
-                && group.equals(other.published().strong().group())
-                && group.filter(it -> view.clock().get(it) > 0).isPresent();
+        return view.membership().members().equals(members())
+                && view.strong().group().filter(it -> view.clock().get(it) > 0).isPresent();
     }
 
     private void readNewest(SimulatedNode node) {
+        if (!reading.add(node.name())) {
+            return;
+        }
         ask(
                 node,
                 id -> new Input.Strong(id, VectorClock.EMPTY, Instant.EPOCH, List.of(Bytes.EMPTY)),
@@ -277,10 +203,13 @@ final class StrongOperator {
                         if (response instanceof Response.Updated) {
                             answered.add(node.self());
                         }
+                        lost();
                     }
 
                     @Override
-                    public void lost() {}
+                    public void lost() {
+                        reading.remove(node.name());
+                    }
                 });
     }
 

@@ -320,6 +320,24 @@ public sealed interface Event {
     record Pruned(ReplicaId at, long bytes, long most, long heldBack, long retention)
             implements Event {}
 
+    /// A wait for a quiet cluster has ended.
+    ///
+    /// @param after the preceding phase, in words
+    /// @param obstacle empty if the cluster has become quiet
+    record AwaitedQuiet(String after, Optional<String> obstacle) implements Event {}
+
+    /// A write after the faults is answered, or has had its time.
+    ///
+    /// @param lacking its clock, which the replica can't get; mostly empty
+    /// @param weight of the replica's data at the answer
+    record Probed(
+            ReplicaId at,
+            String situation,
+            VectorClock lacking,
+            Optional<Response> answer,
+            long weight)
+            implements Event {}
+
     /// The faults have stopped, and the cluster is quiet. No member has been asked to leave since.
     ///
     /// @param everyLink as in [Ended]

@@ -56,13 +56,11 @@ final class P14Linearizable extends Checker {
                                     view.clock()));
 
             case Event.GroupStuck(var group, var isExcused, var silent) -> {
-                check(isExcused, "%s has a majority, and decides nothing", group);
+                check(excused(isExcused), "%s has a majority, and decides nothing", group);
                 check(silent.isEmpty(), "%s decides nothing, and %s give no advice", group, silent);
             }
-            case Event.Ended(var outcomes, var everyLink) -> {
-                if (everyLink) {
-                    outcomes.forEach(outcome -> keepsDecisions(outcome.view()));
-                }
+            case Event.Ended(var outcomes, _) -> {
+                outcomes.forEach(outcome -> keepsDecisions(outcome.view()));
                 for (var era : eras) {
                     hasOrder(era, List.of(Decision.Kind.ACQUIRE, Decision.Kind.RELEASE));
                     hasOrder(era, List.of(Decision.Kind.INCREMENT, Decision.Kind.READ_NEWEST));

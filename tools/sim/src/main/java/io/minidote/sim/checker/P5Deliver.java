@@ -2,7 +2,7 @@ package io.minidote.sim.checker;
 
 /// Replicas that can talk end up with the same clock, however long they were apart.
 ///
-/// Looked at: the clocks in the end, after the faults have stopped and a bounded time has passed.
+/// Looked at: each wait for a quiet cluster after the faults, and the clocks in the end.
 final class P5Deliver extends Checker {
 
     P5Deliver() {
@@ -11,6 +11,13 @@ final class P5Deliver extends Checker {
 
     @Override
     public void on(Event event) {
+        if (event instanceof Event.AwaitedQuiet(var after, var obstacle)) {
+            check(
+                    obstacle.isEmpty(),
+                    "the cluster is not quiet after %s: %s",
+                    after,
+                    obstacle.orElse(""));
+        }
         if (event instanceof Event.Ended(var outcomes, _)) {
             var first = outcomes.getFirst();
             for (var other : outcomes) {
