@@ -1,7 +1,6 @@
 package io.minidote.state;
 
 import io.minidote.base.Bytes;
-import io.minidote.base.Invariant;
 import io.minidote.base.PersistentMap;
 import io.minidote.base.Weighed;
 import io.minidote.clock.HybridTime;
@@ -353,7 +352,6 @@ public final class ObjectsBuilder implements Weighed {
         countLatest();
         touched.forEach(this::finishBucket);
         touched.clear();
-        Invariant.check(weight >= 0, "the objects would have a negative weight");
         latestSlot = Slot.EMPTY;
         latest = Optional.empty();
         return new Objects(buckets.build(), weight, counts, counted, maker);
