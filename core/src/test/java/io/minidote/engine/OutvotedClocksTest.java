@@ -110,6 +110,23 @@ class OutvotedClocksTest {
         incrementAndHeal("c");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"a c", "a b c"})
+    void wrongClockOfAReplacedNodeHasOneVote(String names) {
+        cluster = Cluster.running(names.split(" "));
+        setQuota();
+        cluster.machine("c").ahead = DAY;
+        pass(8);
+        cluster.wipe("c", 99);
+        cluster.machine("c").ahead = DAY;
+        cluster.introduce(names.split(" "));
+        for (var step = 0; step < 40; step++) {
+            cluster.pass(200);
+            haveTheRightTime("a");
+        }
+        haveTheRightTime("c");
+    }
+
     @Test
     void timestampsFromBeforeTheCorrectionDoNotCancelIt() {
         setQuota();

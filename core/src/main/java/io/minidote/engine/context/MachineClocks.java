@@ -154,6 +154,8 @@ public final class MachineClocks {
         }
         var reported = Duration.between(steadyTime, theirs.clock());
         var agreed = theirs.agreed().map(time -> Duration.between(steadyTime, time));
+        // A node has one vote, also while its replica and that one's successor are both members.
+        peers.keySet().removeIf(peer -> peer.name().equals(from.name()) && !peer.equals(from));
         peers.computeIfAbsent(from, _ -> new PeerClock(reported, maxDrift))
                 .heard(reported, agreed, own(), steadyTime);
         if (hasAgreed) {
