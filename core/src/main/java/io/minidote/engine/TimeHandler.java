@@ -41,6 +41,7 @@ final class TimeHandler {
     /// A member of an earlier release calls a time agreed that it has from a single peer. So only
     /// its clock counts.
     void received(ReplicaId from, PeerMessage.TimeOfDay theirs) {
+        context.unconfirmedExpiries.heard(from, theirs);
         if (context.settings.isEdge() && context.life.phase() == Phase.EMPTY) {
             // A new edge knows no members. Only a hub answers its request to join with the time.
             if (context.joinDecision.roleOf(from.name()).equals(Optional.of(Role.HUB))) {
@@ -71,12 +72,25 @@ final class TimeHandler {
         }
     }
 
+    /// Until members are there that can admit a successor, this replica serves, and sends nothing.
+    private void startOver(Instant wrongTime) {
+        if (context.settings.isEdge()
+                ? context.uplink().isPresent()
+                : context.removalDecision.hearsMajority(context.membership())) {
+            context.life.startOver(
+                    ("its clock showed %s too early, and it has overwritten keys that only looked"
+                                    + " expired")
+                            .formatted(wrongTime));
+        }
+    }
+
     void step() {
         if (context.time.steady().isBefore(nextLook)) {
             return;
         }
         nextLook = context.time.steady().plus(context.time.greetings(1));
         storeFloor(context.time.greetings(STORE_AFTER));
+        context.unconfirmedExpiries.wrongTime().ifPresent(this::startOver);
         var clocks = context.time.machines();
         var isAhead = clocks.correction().plus(context.settings.maxDrift()).isNegative();
         if (isAhead && !clocks.isAgreed()

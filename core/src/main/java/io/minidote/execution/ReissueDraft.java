@@ -76,8 +76,12 @@ public final class ReissueDraft {
         past = new ArchivedPast(update, dots, start, state.membership());
         sawUnsent = past.sawUnsent();
         var originals = update.payload().effects();
-        for (var i = 0; i < originals.size(); i++) {
+        var early = EarlyRemovals.of(state, update, keys, now);
+        for (var i = early.nextClearBit(0); i < originals.size(); i = early.nextClearBit(i + 1)) {
             judge(i, originals.get(i));
+        }
+        if (!early.isEmpty()) {
+            note(early.nextSetBit(0), EarlyRemovals.NOTE);
         }
         for (var i = 0; i < originals.size(); i++) {
             if (originals.get(i).effect() instanceof Expiry.Operation life

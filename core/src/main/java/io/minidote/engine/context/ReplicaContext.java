@@ -94,6 +94,7 @@ public final class ReplicaContext {
     public final Donor donor;
     public final StateFetcher stateFetcher;
     public final IdentityCheck identityCheck = new IdentityCheck();
+    public final UnconfirmedExpiries unconfirmedExpiries = new UnconfirmedExpiries(this);
 
     /// Both are made after the replay.
     private Optional<AntiEntropy> antiEntropy = Optional.empty();
@@ -214,11 +215,17 @@ public final class ReplicaContext {
     /// @param waits whether transactions of an origin have arrived and wait for those of another
     public void begin(Predicate<ReplicaId> waits) {
         outbox.begin(view());
+        unconfirmedExpiries.read();
         watches.published(published(), outbox::emit);
         life.begin(published().membership());
         sentBounds =
                 Optional.of(
-                        new SentBounds(published().clock(), this::accepts, this::withholdsFrom));
+                        new SentBounds(
+                                published().clock(),
+                                this::accepts,
+                                peer ->
+                                        withholdsFrom(peer)
+                                                || unconfirmedExpiries.withholdsFrom(peer)));
         antiEntropy =
                 Optional.of(
                         new AntiEntropy(

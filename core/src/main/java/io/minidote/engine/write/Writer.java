@@ -388,6 +388,10 @@ public final class Writer {
                     .flatMap(local -> execute(id, view, local));
         }
         if (outcome instanceof Intent.Outcome.Done(var result)) {
+            var record = context.unconfirmedExpiries.recordBefore(builder);
+            if (record.isPresent()) {
+                return executeAfter(record.get(), id, view, intent);
+            }
             if (!commit(id, builder, intent, result)) {
                 return execute(id, view, intent, draftForParts(view));
             }
@@ -411,6 +415,18 @@ public final class Writer {
             builder.lacking().forEach(this::requestRights);
         }
         return Optional.empty();
+    }
+
+    /// Runs a request again, because the record of an unconfirmed time takes its first dot.
+    private Optional<Intent.Outcome.Expects> executeAfter(
+            Transaction record, CallId id, @Nullable View view, Intent intent) {
+        var refusal = issue(record);
+        if (refusal.isPresent()) {
+            context.reply(id, refusal.get());
+            return Optional.empty();
+        }
+        context.unconfirmedExpiries.read();
+        return execute(id, view, intent, shared.draft(view));
     }
 
     private Fate postpone(CallId id) {

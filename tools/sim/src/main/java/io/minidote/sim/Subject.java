@@ -82,12 +82,12 @@ public interface Subject {
     static Subject real(ReplicaId self, Settings settings, SavedState saved) {
         var replica = new Replica(self, settings, saved);
         return new Subject() {
-            /// A broken index or sum stays broken, so few audits find as much as many.
+            // A broken index or sum stays broken, so few audits find as much as many.
             private static final int AUDIT_EVERY = 200;
 
             private int steps;
 
-            /// A replica has no status before its first step.
+            // A replica has no status before its first step.
             private boolean hasBegun;
 
             @Override
